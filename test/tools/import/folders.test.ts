@@ -31,7 +31,7 @@ test.each(['etcd.yaml.bak', 'etcd.yaml~', 'etcd.disabled'])(
 );
 
 test.each([
-  [['config.yaml', 'config.yaml.bak', 'config.yaml.old-2', 'config.yaml~'], ['config.yaml']],
+  [['config.yaml', 'config.yaml.bak', 'config.yaml.old-2', 'config.yaml.20260202', 'config.yaml~'], ['config.yaml']],
   [['config.yaml.bak'], ['config.yaml.bak']],
   [
     ['config.yaml', 'config.yaml.n2'],

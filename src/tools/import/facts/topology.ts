@@ -40,7 +40,7 @@ export function statedTopologies(
   // A path or a log only suggests a topology, and does not contradict another source.
   const ofDistributions = distributionTopologies(parsedInputs)
     .filter(({ setup }) => setup.form === 'file' || setup.role !== undefined)
-    .map(({ setup, topology }) => ({ source: setup.source, topology }));
+    .map(({ setup, topology }) => ({ source: setup.roleSource ?? setup.source, topology }));
   return [...ofFlags, ...ofEndpoints, ...ofDistributions];
 }
 
@@ -55,7 +55,7 @@ function distributionTopologies(
 ): readonly { readonly setup: Setup; readonly topology: Annotated }[] {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const dedicated = setups.flatMap((setup) =>
-    setup.role ? { setup, topology: derived('external', `${setup.source}: ${DEDICATED_SERVERS[setup.role]}`) } : [],
+    setup.role ? { setup, topology: derived('external', `${setup.roleSource}: ${DEDICATED_SERVERS[setup.role]}`) } : [],
   );
   // Beside a dedicated node, only the configuration file of an ordinary server shows that other nodes are stacked.
   const ordinary = setups.filter(({ role, form }) => dedicated.length === 0 || (role === undefined && form === 'file'));

@@ -5,7 +5,7 @@
  * A Talos *patch* does not say which machines it was applied to, so it is assumed to amend every machine file.
  */
 
-import { dirname, join, normalize } from 'node:path';
+import { basename, dirname, join, normalize } from 'node:path';
 import { groups, sort } from 'd3-array';
 import type { Settings } from '../parsed-input.js';
 import { DROP_IN, isOfSameNode, levelsUp } from './paths.js';
@@ -33,11 +33,12 @@ function rancherLayers(files: readonly Settings[]): readonly Layers[] {
   const dropIns = sort(files, ({ source }) => source).filter(({ source }) => DROP_IN.test(source));
   const folders = groups(dropIns, ({ source }) => source.replace(DROP_IN, ''));
   const nodes = folders.map(([path, own]) => ({ path, own, main: mainFileAt(path, mainFiles) }));
-  // A file that belongs to none of these nodes may be shared by those below its folder. It also stays a source of its own, for the
-  // nodes without drop-ins.
+  // A file that belongs to none of these nodes stays a source of its own, since there may be nodes without drop-ins.
   const spare = mainFiles.filter((file) => !nodes.some(({ main }) => main.includes(file)));
+  // A node without a main file shares the one above its folder, unless that is named after another node.
+  const shareable = mainFiles.filter((file) => spare.includes(file) || basename(file.source) === 'config.yaml');
   const sharedAbove = (path: string): Layers =>
-    ifSingle(spare.filter(({ source, role }) => role !== 'control-plane' && levelsUp(source, path) === 0));
+    soleGuess(shareable.filter(({ source }) => levelsUp(source, path) === 0));
   return [
     ...spare.map((file) => [file]),
     ...nodes.map(({ path, own, main }) => [...(main.length > 0 ? main : sharedAbove(path)), ...own]),
@@ -49,12 +50,15 @@ function mainFileAt(path: string, mainFiles: readonly Settings[]): Layers {
   const candidates = [
     mainFiles.filter(({ source }) => source === path),
     ifSingle(mainFiles.filter(({ source }) => isOfSameNode(source, path))),
-    ifSingle(mainFiles.filter(({ source }) => join(dirname(source), 'config.yaml') === normalize(path))),
+    soleGuess(mainFiles.filter(({ source }) => join(dirname(source), 'config.yaml') === normalize(path))),
   ];
   return candidates.find(({ length }) => length > 0) ?? [];
 }
 
 const ifSingle = (files: Layers): Layers => (files.length === 1 ? files : []);
+
+/** The file of a server without etcd is never guessed to be a main file, because it would cancel the flags of the drop-ins. */
+const soleGuess = (files: Layers): Layers => ifSingle(files.filter(({ role }) => role !== 'control-plane'));
 
 /** The order of patches is unknown. One that contradicts another stays a source of its own, so that `import` reports the conflict. */
 function talosLayers(files: readonly Settings[]): readonly Layers[] {

@@ -8,8 +8,8 @@ import { basename, dirname, relative, sep } from 'node:path';
 /** What the path of a drop-in adds to that of its main file. An editor may have appended .txt to the copy. */
 export const DROP_IN = /(?<=config\.yaml)\.d[\\/][^\\/]+\.ya?ml(?:\.txt)?$/i;
 
-/** What people and editors append to the name of a YAML file when they keep its previous version. */
-const BACKUP = /(?<=\.ya?ml)(?:[._-](?:bak|backup|old|orig|save)[^\\/]*|[^\\/]*~)$/i;
+/** What people and editors append to the name of a YAML file when they keep its previous version: a word, a date or a tilde. */
+const BACKUP = /(?<=\.ya?ml)(?:[._-](?:bak|backup|old|orig|save|20\d\d-?\d\d)[^\\/]*|[^\\/]*~)$/i;
 
 /** Why a file's settings are not in force, judging by its name and those of `all` files. @returns undefined if they may be */
 export function whyInactive(path: string, all: readonly string[]): string | undefined {

@@ -235,6 +235,18 @@ test.each<[string, Record<string, string>, string, boolean]>([
     '200ms',
     true,
   ],
+  [
+    'the file of a server without etcd does not cancel the drop-ins beside it',
+    { 'cp1.yaml': 'disable-etcd: true\n', 'config.yaml.d/1.yaml': heartbeat(200) },
+    '200ms',
+    false,
+  ],
+  [
+    'a shared file may have drop-ins of its own',
+    { 'config.yaml': heartbeat(200), 'config.yaml.d/1.yaml': UNRELATED, [`${DROP_INS}/1.yaml`]: UNRELATED },
+    '200ms',
+    false,
+  ],
   ['a node may have only drop-ins', { ...TWO_NODES, [`${DROP_INS}/1.yaml`]: K3S_TUNED }, '200ms', true],
   [
     'a backup is not a drop-in',
@@ -286,4 +298,10 @@ test.each(['NODE-config.yaml', 'config-NODE.yaml', 'NODE.yaml', 'NODE/main.yaml'
 test('the summary names the drop-in that discarded a flag', () => {
   const files = { 'members.txt': MEMBERS, 'n3/config.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: K3S_TUNED };
   expect(imported(files).said.replace(/\s+/g, ' ')).toContain(`heartbeat-interval 200, since ${DROP_INS}/1.yaml`);
+});
+
+test('the summary names the drop-in that sets a role, with or without a unit', () => {
+  const files = { 'members.txt': MEMBERS, 'n3/config.yaml': K3S_FILE, [`${DROP_INS}/1.yaml`]: 'disable-etcd: true\n' };
+  for (const each of [files, { ...files, 'n3/k3s.service': K3S_UNIT }])
+    expect(imported(each).said.replace(/\s+/g, ' ')).toContain(`${DROP_INS}/1.yaml: this node runs an API server`);
 });
