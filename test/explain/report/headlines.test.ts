@@ -1,6 +1,7 @@
 // @module-tag long
 
 import { describe, expect, test } from 'vitest';
+import { plainAxes } from '../../../src/explain/report/axis-words.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { firstVarying } from '../../../src/report/sweep-focus.js';
 import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
@@ -139,4 +140,28 @@ test('the headline uses the metric that varies most among those that match a wil
   }));
   const names = ['breakdown_cpu', 'breakdown_disk'];
   expect([firstVarying(cells, names, ['breakdown_*']), firstVarying(cells, names, names)]).toEqual(names.toReversed());
+});
+
+test.each([
+  [80, /At the other end, .*81 s versus 101 s/],
+  [50.51, /The table shows more differences/],
+])(
+  'the other end of a gain is given only if its printed means differ (50.5 s and %d s)',
+  (onSlowDisksSec, expected) => {
+    const axes = { [BALANCER]: ['round-robin', 'pick-leader'], [DISK]: ['nvme', 'slow'] };
+    const sweep = madeUpSweep(axes, ([balancer, disk], replication) => {
+      const pickLeaderSec = disk === 'slow' ? onSlowDisksSec : 50.5;
+      return { total: (balancer === 'round-robin' ? 100 : pickLeaderSec) + replication };
+    });
+    expect(sweepAnswer(sweep).reason).toMatch(expected);
+  },
+);
+
+test.each([
+  ['u', 'us'],
+  ['the micro sign', '\u00b5s'],
+  ['the Greek letter', '\u03bcs'],
+])('an axis is numeric if its microseconds are written with %s', (_, unit) => {
+  const [axis] = plainAxes([{ path: DELAY, values: [`500${unit}`, '2ms'] }]);
+  expect(axis!.values.map(({ number }) => number)).toEqual([0.5, 2]);
 });
