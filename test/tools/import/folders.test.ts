@@ -42,3 +42,10 @@ test.each([
   for (const name of names) writeFileSync(join(folder, name), 'cluster-init: true\n');
   expect(readFiles([folder], () => {})).toMatchObject(expected.map((name) => ({ source: join(folder, name) })));
 });
+
+test('a backup that is named together with its folder is read once, and is not reported as skipped', () => {
+  const { folder, file } = folderWithDropIn('etcd.yaml.bak');
+  const skipped: string[] = [];
+  expect(readFiles([folder, file], (path) => skipped.push(path))).toHaveLength(1);
+  expect(skipped).toEqual([]);
+});

@@ -1,7 +1,7 @@
 /* Reads the files, folders and stdin that are given to `import`, and parses each text with the first format that accepts it. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../../cli/failure.js';
 import { readTextBytes, STDIN, textOf, UnreadableFile } from '../../../run/text-file.js';
@@ -36,7 +36,10 @@ export function readFiles(
   paths: readonly string[],
   skipped: (path: string, found?: string) => void,
 ): readonly ParsedInput[] {
-  const texts = paths.flatMap((path) => (isFolder(path) ? textsInside(path, skipped) : [textAt(path)]));
+  const skippedUnlessNamed: typeof skipped = (file, why) => {
+    if (!paths.some((path) => resolve(path) === resolve(file))) skipped(file, why);
+  };
+  const texts = paths.flatMap((path) => (isFolder(path) ? textsInside(path, skippedUnlessNamed) : [textAt(path)]));
   return texts.flatMap(({ source, text, isNamed, savedSec }) => {
     const parsedInputs = readText(text, source);
     if (parsedInputs?.length === 0) return [{ kind: 'unused', source, why: 'nothing in it is about a member' }];
