@@ -206,7 +206,7 @@ test.each<[string, Record<string, string>, string, boolean]>([
   ],
   [
     'a drop-in amends neither of two equally likely files',
-    { 'n1.yaml': heartbeat(200), 'n2.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: heartbeat(300) },
+    { 'n1.yaml': heartbeat(200), 'n2.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: UNRELATED },
     '200ms',
     true,
   ],
