@@ -35,7 +35,7 @@ function rancherLayers(files: readonly Settings[]): readonly Layers[] {
   const nodes = folders.map(([path, own]) => ({ path, own, main: mainFileAt(path, mainFiles) }));
   // A file that belongs to none of these nodes stays a source of its own, since there may be nodes without drop-ins.
   const spare = mainFiles.filter((file) => !nodes.some(({ main }) => main.includes(file)));
-  // A node without a main file shares the one above its folder, unless that is named after another node.
+  // A node without a main file shares the one above its folder, unless that is another node's renamed main file.
   const shareable = mainFiles.filter((file) => spare.includes(file) || basename(file.source) === 'config.yaml');
   const sharedAbove = (path: string): Layers =>
     soleGuess(shareable.filter(({ source }) => levelsUp(source, path) === 0));
@@ -57,7 +57,7 @@ function mainFileAt(path: string, mainFiles: readonly Settings[]): Layers {
 
 const ifSingle = (files: Layers): Layers => (files.length === 1 ? files : []);
 
-/** The file of a server without etcd is never guessed to be a main file, because it would cancel the flags of the drop-ins. */
+/** Like `ifSingle`, but ignores the files of servers without etcd, since a wrong guess would discard the drop-ins' flags. */
 const soleGuess = (files: Layers): Layers => ifSingle(files.filter(({ role }) => role !== 'control-plane'));
 
 /** The order of patches is unknown. One that contradicts another stays a source of its own, so that `import` reports the conflict. */

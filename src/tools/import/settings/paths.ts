@@ -11,7 +11,7 @@ export const DROP_IN = /(?<=config\.yaml)\.d[\\/][^\\/]+\.ya?ml(?:\.txt)?$/i;
 /** What people and editors append to the name of a YAML file when they keep its previous version: a word, a date or a tilde. */
 const BACKUP = /(?<=\.ya?ml)(?:[._-](?:bak|backup|old|orig|save|20\d\d-?\d\d)[^\\/]*|[^\\/]*~)$/i;
 
-/** Why a file's settings are not in force, judging by its name and those of `all` files. @returns undefined if they may be */
+/** The reason to skip a backup or a disabled drop-in; undefined for any other file. @param all the imported folder's files */
 export function whyInactive(path: string, all: readonly string[]): string | undefined {
   if (basename(dirname(path)).endsWith('config.yaml.d') && !DROP_IN.test(path))
     return 'K3s and RKE2 read only .yaml and .yml files in this folder';
