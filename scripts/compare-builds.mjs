@@ -1,13 +1,16 @@
 /*
- * node scripts/compare-builds.mjs OLD [NEW] [--part metrics|winners|twins]... [--count 300] [--pairs 60] [--seed 1]
+ * node scripts/compare-builds.mjs OLD [NEW] [--part NAME]... [--count 300] [--pairs 60] [--sweeps 60] [--drills 40] [--seed 1]
  *     [--replications 4] [--only TRAIT]... [--metrics REGEXP] [--inputs FOLDER]... [--out FOLDER]
  *
- * Shows the side effects of a change, by doing the same work with two builds. There are three parts, which `--part` selects:
+ * Shows the side effects of a change, by doing the same work with two builds. `--part` selects among these parts:
  * - `metrics` runs random scenarios, and groups the changed exit codes, and the metrics that moved beyond the spread between seeds.
  * - `winners` compares random and fixed pairs of designs, and groups the metrics whose winner changed.
+ * - `headlines` sweeps one or two axes, and groups the changes to the metric, the compared axis, the winners and the advice.
+ * - `drills` drills one failure per scenario, and groups the measures that moved, and the all-clears that came or went.
  * - `twins` imports the repository's fixtures and everything below `--inputs`, and lists the changes to each twin and diagnosis.
  *
- * OLD and NEW are the folders of two built checkouts, from 1.1.0 on (for `winners`, from 1.2.0 on); NEW is this one by default.
+ * OLD and NEW are the folders of two built checkouts, from 1.1.0 on (for `winners`, from 1.2.0 on; for `headlines` and
+ * `drills`, from 1.6.0 on); NEW is this one by default.
  * `--only network=zones` keeps the scenarios with that trait, and `--out` saves the scenarios that changed.
  * Runs are cached, so a second call simulates only what is new.
  * The exit code is 1 if anything changed.
@@ -20,7 +23,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
 import { changesBetween, reportLines } from './comparing/changes.mjs';
-import { drawScenario } from './comparing/draw.mjs';
+import { commandLineOf } from './comparing/command-line.mjs';
+import { drawScenario, FIXED_SCENARIOS } from './comparing/draw.mjs';
+import { changedDrill, drawDrill, drillOutcomeOf, FIXED_DRILLS } from './comparing/drills.mjs';
+import { changedHeadline, drawSweep, FIXED_SWEEPS, headlineOf } from './comparing/headlines.mjs';
 import { conclusionsOf, differencesBetween, fixedInputs, inputsBelow } from './comparing/twins.mjs';
 import { changedWinners, drawPair, FIXED_PAIRS, winnersOf } from './comparing/winners.mjs';
 
@@ -28,6 +34,8 @@ import { changedWinners, drawPair, FIXED_PAIRS, winnersOf } from './comparing/wi
 const PARTS = {
   metrics: { modules: ['run/judging/assertions', 'run/judging/judgement'], compare: compareMetrics },
   winners: { modules: ['run/judging/comparison'], compare: compareWinners },
+  headlines: { modules: [], compare: compareHeadlines },
+  drills: { modules: [], compare: compareDrills },
   twins: {
     modules: ['tools/import/sources/files', 'tools/import/imported', 'tools/import/explain/diagnosis'],
     compare: compareTwins,
@@ -38,7 +46,7 @@ const PARTS = {
 const MAIN_METRICS = [
   'wait_(mean|p99)|errors|unanswered|operations|throughput|longest_gap|failed_(request|api_call)_share',
   'no_writes|leader_changes|peer_sent|database_m1|operation_time_.*|not_injected.*',
-  'total|rollout|pod_start_.*|pods_never_started|nodes_not_ready|api_calls_failed',
+  'total|rollout|pod_start_.*|pods_never_started|nodes_not_ready|api_calls_failed|user_latency_(mean|p99)|user_calls_failed',
 ];
 
 /** With `--only`, the maximum number of draws per requested scenario. */
@@ -49,6 +57,8 @@ const { values: options, positionals } = parseArgs({
   options: {
     count: { type: 'string', default: '300' },
     pairs: { type: 'string', default: '60' },
+    sweeps: { type: 'string', default: '60' },
+    drills: { type: 'string', default: '40' },
     part: { type: 'string', multiple: true, default: Object.keys(PARTS) },
     inputs: { type: 'string', multiple: true, default: [] },
     seed: { type: 'string', default: '1' },
@@ -68,7 +78,7 @@ function refuse(problem, hint) {
 async function loadBuild(folder) {
   const library = resolve(folder, 'dist/program/library.cjs');
   if (!existsSync(library)) refuse(`${folder}: expected a built checkout, found no dist/program`, 'run npm ci there');
-  const build = { ...createRequire(import.meta.url)(library) };
+  const build = { ...createRequire(import.meta.url)(library), folder };
   for (const part of options.part) {
     for (const name of PARTS[part].modules) {
       const file = resolve(folder, `dist/${name}.js`);
@@ -121,11 +131,11 @@ function drawCases([oldBuild], count, extend = (drawn) => drawn) {
 }
 
 /**
- * Prints the grouped changes of scenarios or of pairs of designs, and saves those that changed.
+ * Prints the grouped changes of scenarios, pairs of designs, sweeps or drills, and saves those that changed.
  *
  * @param changesOf gives the changes of one case; undefined if the case could not run
  */
-function compareCases(cases, noun, changesOf) {
+async function compareCases(cases, noun, changesOf) {
   if (cases.length === 0)
     refuse(
       `--only: no ${noun} have ${options.only.join(' and ')}`,
@@ -135,13 +145,15 @@ function compareCases(cases, noun, changesOf) {
   let notRun = 0;
   for (const each of cases) {
     const { scenario, alternative, traits } = each;
-    const changes = changesOf(each);
+    const changes = await changesOf(each);
     if (changes === undefined) notRun++;
     results.push({ name: scenario.name, traits, changes: changes ?? [] });
     if (changes?.length > 0 && options.out !== undefined) {
       mkdirSync(options.out, { recursive: true });
       const designs = alternative ? [scenario, { ...alternative, name: `${scenario.name}-alternative` }] : [scenario];
-      for (const design of designs) writeFileSync(join(options.out, `${design.name}.yaml`), stringify(design));
+      const comment = each.options === undefined ? '' : `# Options: ${each.options.join(' ')}\n`;
+      for (const design of designs)
+        writeFileSync(join(options.out, `${design.name}.yaml`), comment + stringify(design));
     }
     if (results.length % 25 === 0) console.error(`${results.length} of ${cases.length} ${noun}`);
   }
@@ -151,7 +163,8 @@ function compareCases(cases, noun, changesOf) {
 }
 
 function compareMetrics(builds) {
-  return compareCases(drawCases(builds, Number(options.count)), 'scenarios', ({ scenario }) => {
+  const scenarios = [...FIXED_SCENARIOS.filter(isSelected), ...drawCases(builds, Number(options.count))];
+  return compareCases(scenarios, 'scenarios', ({ scenario }) => {
     const [before, after] = builds.map((build) => outcomeOf(build, scenario));
     return before.exitCode > 1 && before.exitCode === after.exitCode ? undefined : changesBetween(before, after);
   });
@@ -176,6 +189,39 @@ function compareWinners(builds) {
   });
 }
 
+/**
+ * Compares what a command concludes with the two builds.
+ *
+ * @param conclude gets the command's output, and a function that repeats the command with further options
+ * @param changesOf compares two conclusions
+ */
+function compareCommand(builds, { command, cases, conclude, changesOf }) {
+  const commandLines = builds.map(({ folder }) => commandLineOf(folder));
+  return compareCases(cases, `${command}s`, async ({ scenario, options: own }) => {
+    const outcomes = [];
+    for (const etcdsim of commandLines) {
+      const { exitCode, text } = await etcdsim(command, scenario, own);
+      const outputWith = async (...more) => (await etcdsim(command, scenario, [...own, ...more])).text;
+      outcomes.push({ exitCode, conclusion: exitCode > 1 ? undefined : await conclude(text, outputWith) });
+    }
+    const [before, after] = outcomes;
+    if (before.exitCode !== after.exitCode)
+      return [{ kind: `exit code ${before.exitCode} becomes ${after.exitCode}`, size: 1, detail: '' }];
+    return before.conclusion && changesOf(before.conclusion, after.conclusion);
+  });
+}
+
+function compareHeadlines(builds) {
+  const cases = [...FIXED_SWEEPS.filter(isSelected), ...drawCases(builds, Number(options.sweeps), drawSweep)];
+  return compareCommand(builds, { command: 'sweep', cases, conclude: headlineOf, changesOf: changedHeadline });
+}
+
+function compareDrills(builds) {
+  const cases = [...FIXED_DRILLS.filter(isSelected), ...drawCases(builds, Number(options.drills), drawDrill)];
+  const conclude = async (text, outputWith) => drillOutcomeOf({ text, json: await outputWith('--format', 'json') });
+  return compareCommand(builds, { command: 'drill', cases, conclude, changesOf: changedDrill });
+}
+
 function compareTwins(builds) {
   const inputs = [...fixedInputs(), ...options.inputs.flatMap(inputsBelow)];
   let changed = 0;
@@ -192,7 +238,7 @@ function compareTwins(builds) {
 const [oldFolder, newFolder = fileURLToPath(new URL('..', import.meta.url))] = positionals;
 if (oldFolder === undefined)
   refuse('expected the folder of the earlier build', 'git worktree add ../old COMMIT && npm ci --prefix ../old');
-for (const name of ['count', 'pairs', 'replications']) {
+for (const name of ['count', 'pairs', 'sweeps', 'drills', 'replications']) {
   if (!/^[1-9]\d*$/.test(options[name]))
     refuse(`--${name}: expected a whole number, found ${options[name]}`, `write --${name} 10`);
 }
@@ -205,4 +251,4 @@ for (const folder of options.inputs) {
     refuse(`--inputs: expected a folder, found ${folder}`, 'each file and folder in it is imported on its own');
 }
 const builds = [await loadBuild(oldFolder), await loadBuild(newFolder)];
-for (const part of options.part) if (PARTS[part].compare(builds)) process.exitCode = 1;
+for (const part of options.part) if (await PARTS[part].compare(builds)) process.exitCode = 1;

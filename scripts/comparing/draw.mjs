@@ -99,6 +99,19 @@ function drawStream({ trait }, operations) {
   return { operation, prefix: '/app/', ...keys, ...pace, ...STREAM_ENDS[trait('end', Object.keys(STREAM_ENDS))] };
 }
 
+/** A slow but healthy etcd behind three API servers, whose health checks time out. */
+export const FAR_ETCD = {
+  name: 'far-etcd',
+  cluster: { leader: 'm1', apiservers: 3, raft: { 'heartbeat-interval': '500ms', 'election-timeout': '5s' } },
+  network: { members: { egress: { delay: '250ms' } } },
+  workload: { kind: 'kubernetes', nodes: 5, probe: { updates: '2/s' } },
+  stop: { after: '40s' },
+  expect: ['user_latency_p99 < 1s'],
+};
+
+/** Scenarios that a release once got wrong. */
+export const FIXED_SCENARIOS = [{ scenario: FAR_ETCD, traits: ['family=fixed'] }];
+
 /** A *family* is a kind of scenario. Each is drawn in proportion to its `weight`. */
 const FAMILIES = {
   requests: {
@@ -168,6 +181,24 @@ const FAMILIES = {
       faults: drawFaults({ draw, trait }, [0, 0, 1]),
       expect: ['errors = 0'],
     }),
+  },
+  far: {
+    weight: 2,
+    draw({ draw, trait }) {
+      const kind = trait('workload', ['kubernetes', 'kubernetes', 'open-loop', 'closed-loop']);
+      const isKubernetes = kind === 'kubernetes';
+      return {
+        cluster: { ...FAR_ETCD.cluster, apiservers: draw(1, 3) },
+        network: { members: { egress: { delay: trait('delay', ['100ms', '150ms', '250ms', '500ms']) } } },
+        client: { balancer: trait('balancer', ['round-robin', 'pick-leader']) },
+        workload: isKubernetes
+          ? { ...FAR_ETCD.workload, ...draw({}, { pods: '0.2/s' }) }
+          : WORKLOADS[kind]({ operations: OPERATIONS.both }),
+        faults: drawFaults({ draw, trait }, [0, 0, 1]),
+        stop: { after: '30s' },
+        expect: isKubernetes ? [draw('user_latency_p99 < 1s', 'user_latency_p99 < 5s')] : ['wait_p99 < 2s'],
+      };
+    },
   },
   kubernetes: {
     weight: 3,

@@ -4,6 +4,10 @@ import { changesBetween, reportLines } from '../../scripts/comparing/changes.mjs
 // @ts-expect-error: a script without types
 import { drawScenario } from '../../scripts/comparing/draw.mjs';
 // @ts-expect-error: a script without types
+import { changedDrill, drillOutcomeOf } from '../../scripts/comparing/drills.mjs';
+// @ts-expect-error: a script without types
+import { changedHeadline, headlineOf } from '../../scripts/comparing/headlines.mjs';
+// @ts-expect-error: a script without types
 import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.mjs';
 // @ts-expect-error: a script without types
 import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.mjs';
@@ -11,6 +15,7 @@ import { compareCells } from '../../src/run/judging/comparison.js';
 import { diagnose } from '../../src/tools/import/explain/diagnosis.js';
 import { findingsIn, importCluster } from '../../src/tools/import/imported.js';
 import { readFiles } from '../../src/tools/import/sources/files.js';
+import { invoke } from '../cli/invoke.js';
 import { isValid } from '../properties/scenarios.js';
 
 const outcome = (wait: number[], exitCode = 0) => ({ exitCode, values: { wait_mean: wait } });
@@ -43,7 +48,7 @@ test('the random scenarios are valid, and cover every family and every kind of s
   expect(drawn.filter(({ scenario }) => !isValid(scenario))).toEqual([]);
   expect(drawn.slice(0, 60).filter((each) => !isValid(drawPair(each).alternative))).toEqual([]);
   const traits = [...new Set<string>(drawn.flatMap((each) => each.traits))];
-  expect(traits.filter((trait) => trait.startsWith('family='))).toHaveLength(5);
+  expect(traits.filter((trait) => trait.startsWith('family='))).toHaveLength(6);
   expect(traits.filter((trait) => trait.startsWith('stream='))).toHaveLength(8);
 });
 
@@ -71,5 +76,30 @@ test("compare-builds reports a twin's changed settings, but not its changed comm
   };
   expect(differencesBetween(conclusionsOf(build, input), conclusionsOf(changedBuild, input))).toEqual([
     'cluster.topology: "stacked" becomes "external"',
+  ]);
+});
+
+test('compare-builds reads the headline of a real sweep, and reports each part of it that changes', async () => {
+  const axis = ['--vary', 'delay=5ms,20ms', '--metrics', 'wait_mean', '--replications', '3'];
+  const { stdout } = await invoke('sweep', 'hello', '--set', 'stop.after=2s', '--jobs', '1', ...axis);
+  const headline = headlineOf(stdout);
+  expect(headline).toMatchObject({ metric: 'Request latency', winners: ['baseline'], advice: [] });
+  expect(headline.baseline).toContain('5 ms');
+
+  const kindsAfter = (text: string) =>
+    changedHeadline(headline, headlineOf(text)).map(({ kind }: { kind: string }) => kind);
+  expect(kindsAfter(stdout)).toEqual([]);
+  expect(kindsAfter(stdout.replace(/slower$/m, 'faster'))).toEqual(['a winner is reversed']);
+  expect(kindsAfter(stdout.replaceAll('Request latency', 'Throughput'))).toEqual(['the metric changes']);
+  expect(kindsAfter(stdout.replace('compared with', 'compared with m1 and'))).toEqual(['the compared axis changes']);
+  expect(kindsAfter(`${stdout}Add\nreplications.`)).toEqual(['the advice to add replications appears']);
+});
+
+test("compare-builds reports a drill's changed measures, and an all-clear that disappears", () => {
+  const drilled = (least: number, text: string) =>
+    drillOutcomeOf({ text, json: JSON.stringify([{ failedRequests: { median: least, least, most: least + 1 } }]) });
+  expect(changedDrill(drilled(0, 'Clients see no\nimpact.'), drilled(400, 'Clients wait.'))).toMatchObject([
+    { kind: 'failedRequests rises' },
+    { kind: '"no impact" disappears' },
   ]);
 });

@@ -1,0 +1,117 @@
+/*
+ * Compares what two builds conclude from the same sweep. A change to the rules can turn a sweep to another question, or take away its
+ * advice, without moving any metric.
+ *
+ * A *sweep* is `{ scenario, options, traits }`, where `options` are those of `etcdsim sweep`. Its *headline* is read from the printed
+ * summary and the first table: the metric, the baseline (which shows the compared axis), the winners, and the advice.
+ */
+
+import { choicesFor } from './choices.mjs';
+import { FAR_ETCD } from './draw.mjs';
+
+const DELAYS = ['0ms,5ms', '5ms,15ms,45ms', '45ms,100ms', '150ms,300ms', '100ms,500ms'];
+
+/** The value of `--vary` for each axis that can be drawn; undefined if the scenario has no such setting. */
+const AXES = {
+  balancer: () => 'client.balancer=round-robin,pick-leader',
+  delay: (_, draw) => `network.members.egress.delay=${draw(...DELAYS)}`,
+  leader: () => 'cluster.leader=m1,m3',
+  disk: () => 'cluster.disk=ssd,slow',
+  timeout: () => 'cluster.raft.election-timeout=2500ms,5s',
+  rate: ({ workload }) => workload.rate && 'workload.rate=10/s,30/s',
+};
+
+/** Makes a sweep of one or two axes from a drawn scenario. */
+export function drawSweep({ scenario, traits }) {
+  const choices = choicesFor(`${scenario.name}-sweep`);
+  const { draw, trait } = choices;
+  const axes = new Map();
+  for (let left = trait('axes', [1, 2]); left > 0; left--) {
+    const suitable = ['balancer', 'delay', ...Object.keys(AXES)].filter(
+      (name) => !axes.has(name) && AXES[name](scenario, draw) !== undefined,
+    );
+    const name = trait('axis', suitable);
+    axes.set(name, AXES[name](scenario, draw));
+  }
+  const options = [...axes.values()].flatMap((axis) => ['--vary', axis]);
+  return { scenario, options: [...options, '--replications', '3'], traits: [...traits, ...choices.traits] };
+}
+
+/** m3 is in another site, and the sweep asks which member should lead. */
+const WHERE_TO_LEAD = {
+  name: 'where-to-lead',
+  network: { zones: { rtt: '40ms', of: { m1: 'east', m2: 'east', m3: 'west', client1: 'east' } } },
+  workload: { kind: 'open-loop', operations: 'put', rate: '50/s' },
+  stop: { after: '4s' },
+  sweep: { replications: 5, axes: { 'cluster.leader': ['m1', 'm3'], 'workload.rate': ['20/s', '50/s'] } },
+};
+
+/** Pick leader is 17 % faster here, which five replications rarely show. */
+const START_WITH_CRASH = {
+  name: 'start-with-crash',
+  seed: 212,
+  cluster: { leader: 'm1' },
+  network: { members: { egress: { delay: '15ms' } } },
+  workload: { kind: 'kube-apiserver-init', version: '1.34' },
+  faults: [{ at: '10s', action: 'crash', target: 'leader' }],
+  sweep: { replications: 5, axes: { 'client.balancer': ['round-robin', 'pick-leader'] } },
+};
+
+/** Sweeps whose headline a release once got wrong. */
+export const FIXED_SWEEPS = [
+  { scenario: WHERE_TO_LEAD, options: [] },
+  { scenario: START_WITH_CRASH, options: [] },
+  {
+    scenario: { ...FAR_ETCD, stop: { after: '20s' } },
+    options: ['--vary', 'delay=150ms,300ms', '--replications', '2', '--metrics', 'user_latency_mean'],
+  },
+].map((sweep) => ({ ...sweep, traits: ['family=fixed'] }));
+
+/** The words of a table's last column that name a winner, and whether that is the row's design or the baseline. */
+const WINNERS = { faster: 'design', better: 'design', slower: 'baseline', worse: 'baseline' };
+
+/** How each kind of advice begins or is recognised, in any release. */
+const ADVICE = {
+  'add replications': /add replications|more replications/i,
+  'run longer': /raise stop\.after/i,
+  'compare failures': /--metrics failed_/,
+  'set a timeout': /request-timeout/,
+};
+
+/** Reads the headline from the output of `etcdsim sweep`. Without a table of comparisons, it has only the advice. */
+export function headlineOf(text) {
+  const table = /^(.+), compared with (.+)\n.*result\n((?:.+\n)+)/m.exec(text);
+  const [, metric = 'none', baseline = 'none', rows = ''] = table ?? [];
+  const results = rows
+    .trimEnd()
+    .split('\n')
+    .map((row) => row.split(/ {2,}/).at(-1));
+  const words = text.replace(/\s+/g, ' ');
+  return {
+    metric,
+    baseline,
+    winners: results.map((result) => WINNERS[result.replace('*', '')] ?? 'none'),
+    advice: Object.keys(ADVICE).filter((kind) => ADVICE[kind].test(words)),
+  };
+}
+
+/** The changes (see changes.mjs) between two headlines. Winners are compared only if both answer the same question. */
+export function changedHeadline(before, after) {
+  const changes = [];
+  const add = (kind, detail = '') => changes.push({ kind, size: 1, detail });
+  if (before.baseline !== after.baseline) add('the compared axis changes', `${before.baseline} to ${after.baseline}`);
+  if (before.metric !== after.metric) add('the metric changes', `${before.metric} to ${after.metric}`);
+  if (changes.length === 0) {
+    const verbs = new Set(before.winners.map((from, row) => winnerChange(from, after.winners[row] ?? 'none')));
+    for (const verb of verbs) if (verb !== undefined) add(`a winner ${verb}`, before.metric);
+  }
+  for (const kind of before.advice) if (!after.advice.includes(kind)) add(`the advice to ${kind} disappears`);
+  for (const kind of after.advice) if (!before.advice.includes(kind)) add(`the advice to ${kind} appears`);
+  return changes;
+}
+
+function winnerChange(from, to) {
+  if (from === to) return undefined;
+  if (from === 'none') return 'appears';
+  return to === 'none' ? 'disappears' : 'is reversed';
+}
