@@ -32,10 +32,13 @@ export class WorkQueue {
       if (key === undefined) return;
       this.waiting.delete(key);
       this.busy.add(key);
+      // A key that needs no work is done before `spawn` returns. This loop then takes the next key, since recursion would overflow the stack.
+      let hasWaited = false;
       spawn(this.synchronise(key), () => {
         this.busy.delete(key);
-        this.dispatch();
+        if (hasWaited) this.dispatch();
       });
+      hasWaited = true;
     }
   }
 
