@@ -14,6 +14,7 @@ import { PODS } from '../pods.js';
 import type { NodeRecord } from '../records/cluster-metrics.js';
 import { NODE_MONITOR_PERIOD_US } from '../timing.js';
 import type { ComponentProcess } from './component.js';
+import { Eviction } from './eviction.js';
 
 const LEASES = '/registry/leases/kube-node-lease/';
 
@@ -43,13 +44,13 @@ interface NodeMonitorParts {
  * It is the kubelet that makes a node Ready again. This controller then removes the node's taint.
  *
  * Source: pkg/controller/nodelifecycle, pkg/controller/util/node (MarkPodsNotReady).
- *
- * Model: pods stay on a node that is marked NotReady. Kubernetes would evict them after five minutes, so a run warns if a node
- * stays NotReady for that long.
  */
 export class NodeMonitor {
   private readonly parts: NodeMonitorParts;
   private readonly client: ApiClient;
+  private readonly eviction: Eviction;
+  /** The numbers of the nodes that it knows to be NotReady, in the order in which it has learned that. */
+  private readonly lostNodes = new Set<number>();
   /** By the key of the node's lease. */
   private readonly health = new Map<string, NodeHealth>();
   /** No node is checked until the watch of leases has reached this revision, which a read has shown to exist. */
@@ -62,6 +63,7 @@ export class NodeMonitor {
     const { simulator } = machine;
     this.parts = parts;
     this.client = newClient('node-controller');
+    this.eviction = new Eviction({ ...parts, client: this.client, podsOn: (node) => this.podsOn(node) });
     // A new controller gives every node its full grace period.
     for (let node = 0; node < parts.nodes; node++) {
       const lease = LEASES + nodeName(node);
@@ -98,6 +100,7 @@ export class NodeMonitor {
       // The workers share one iterator, so each takes the next node when it is free.
       const nodes = this.health.values();
       yield* all(Array.from({ length: apiserver().release.nodeWorkers }, () => this.checkNodes(nodes)));
+      yield* this.eviction.round(this.lostNodes);
     }
   }
 
@@ -133,12 +136,11 @@ export class NodeMonitor {
   }
 
   private sawNode(health: NodeHealth, object: KeyValue | undefined): void {
-    const earlier = health.object;
-    if (object === undefined || object.modRevision <= (earlier?.modRevision ?? 0)) return;
+    if (object === undefined || object.modRevision <= (health.object?.modRevision ?? 0)) return;
     health.object = object;
     this.parts.record.saw(object);
-    if (earlier !== undefined && stateOf<NodeStatus>(earlier).isUnknown && !stateOf<NodeStatus>(object).isUnknown)
-      health.heartbeatUs = this.client.simulator.nowUs;
+    if (stateOf<NodeStatus>(object).isUnknown) this.lostNodes.add(health.node);
+    else if (this.lostNodes.delete(health.node)) health.heartbeatUs = this.client.simulator.nowUs;
   }
 
   /** Whether a read through the API shows the same lease as the controller's watch does. */

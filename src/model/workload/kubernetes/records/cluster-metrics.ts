@@ -11,6 +11,7 @@ import { Signal } from '../../signal.js';
 import { Stopwatch } from '../../stopwatch.js';
 import { SO_FAR, type WorkloadEnv } from '../../workload.js';
 import { stateOf } from '../object-state.js';
+import { TOLERATION_US } from '../timing.js';
 import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
 import { KubeletRecord } from './kubelet-record.js';
@@ -158,15 +159,14 @@ export class LeaderRecord {
   }
 }
 
-/** Source: plugin/pkg/admission/defaulttolerationseconds. */
-const EVICTION_US = 300_000_000;
-
 /** The nodes that etcd has stored as NotReady. Counts from `begin` on. */
 export class NodeRecord {
   /** The keys of the nodes that are marked now, with the time at which each was marked. */
   private readonly marked = new Map<string, number>();
-  /** The nodes that stayed marked for so long that Kubernetes would evict their pods. */
+  /** The nodes that stayed marked for as long as their pods tolerate it. */
   private readonly dueForEviction = new Set<string>();
+  /** The keys of the pods that Kubernetes would have evicted, but the model has not. */
+  private readonly notEvictedPods = new Set<string>();
   private readonly env: WorkloadEnv;
   private isCounting = false;
   /** The newest known revision of each node that has ever been marked. */
@@ -211,7 +211,11 @@ export class NodeRecord {
 
   private checkForEviction(key: string): void {
     const markedUs = this.marked.get(key);
-    if (markedUs !== undefined && this.env.simulator.nowUs - markedUs >= EVICTION_US) this.dueForEviction.add(key);
+    if (markedUs !== undefined && this.env.simulator.nowUs - markedUs >= TOLERATION_US) this.dueForEviction.add(key);
+  }
+
+  notEvicted(podKey: string): void {
+    this.notEvictedPods.add(podKey);
   }
 
   markedPod(): void {
@@ -222,6 +226,8 @@ export class NodeRecord {
     this.env.report('nodes_not_ready', 'count', this.everMarked.size);
     this.env.report('pods_not_ready', 'count', this.markedPods);
     for (const key of this.marked.keys()) this.checkForEviction(key);
-    if (this.dueForEviction.size > 0) this.env.report('nodes_due_for_eviction', 'count', this.dueForEviction.size);
+    if (this.dueForEviction.size === 0) return;
+    this.env.report('nodes_due_for_eviction', 'count', this.dueForEviction.size);
+    this.env.report('pods_not_evicted', 'count', this.notEvictedPods.size);
   }
 }

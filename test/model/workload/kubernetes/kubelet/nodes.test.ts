@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { Observations } from '../../../../../src/model/observations.js';
 import { runScenario } from '../../../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../../../run/scenarios.js';
-import { runCluster } from '../run-cluster.js';
 
 interface Changes {
   readonly workload?: object;
@@ -83,18 +82,4 @@ test.each([3, 6])('a rollout of %d replicas does not wait for the nodes of a los
   const workload = { deployments: 3, replicas, 'roll-out-at': '70s' };
   const { value } = run([{ at: '1s', action: 'power-off', target: 'm3', zone: true }], { workload, after: '85s' });
   expect(['nodes_not_ready', 'rollout_left', 'pods_never_started'].map(value)).toEqual([3, 0, 0]);
-});
-
-test.each([
-  ['warns of evictions if a node is still NotReady after five minutes', undefined, 1],
-  ['warns of evictions if a node has returned after five minutes as NotReady', '360s', 1],
-  ['does not warn of evictions if a node has returned sooner', '320s', 0],
-])('a run %s', (_, duration, count) => {
-  const faults = [{ at: '1s', action: 'power-off', target: 'm3', zone: true, for: duration }];
-  const { value, warnings } = runCluster({ nodes: 3 }, '380s', {
-    cluster: { leader: 'm1', topology: 'stacked', apiservers: 1 },
-    faults,
-  });
-  expect([value('nodes_not_ready'), value('nodes_due_for_eviction')]).toEqual([1, count]);
-  expect(warnings.filter((text) => text.includes('evict'))).toHaveLength(count);
 });
