@@ -18,6 +18,7 @@ defaults
   mode tcp
   balance roundrobin
   option allbackups
+  option redispatch
   timeout connect 5s
   timeout client 1h
   timeout server 1h`;

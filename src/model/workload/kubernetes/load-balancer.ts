@@ -23,6 +23,9 @@ interface LoadBalancerParts {
  * open, such as a Kubernetes operator, stays with an unready API server until that server is restarted. Set `users.apiserver` to
  * simulate such a client.
  *
+ * Model: the load balancer tries another API server after a refused connection, as HAProxy does with `option redispatch`, but not after
+ * a connection timeout, as with HAProxy's defaults. With the defaults, a restart fails more calls. With that option, a power loss fails none.
+ *
  * Model: the load balancer never closes existing connections, as with HAProxy's defaults. One that closes them when a health check
  * fails moves the kubelets away from an API server that has lost etcd, so their nodes would stay Ready.
  */

@@ -21,7 +21,8 @@ interface SchedulerParts {
 /**
  * kube-scheduler: schedules one pod at a time, and binds pods asynchronously, with back-off after a failure.
  *
- * Model: the scheduler assigns pods to the Ready nodes in round-robin order, and a node is never full. If no node is Ready, it tries
+ * Model: the scheduler assigns pods to the Ready nodes in round-robin order, and a node is never full. A real scheduler spreads them
+ * less evenly, so the slowest simulated pods start too soon. If no node is Ready, the scheduler tries
  * again after up to 10 s, whereas the real scheduler reacts as soon as a node returns.
  */
 export class Scheduler {
