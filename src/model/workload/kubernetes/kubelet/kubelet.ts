@@ -287,7 +287,6 @@ class Kubelet {
       record: records.pods,
       isOn: this.isOn,
       runtimeUs,
-      untilTickUs,
     };
   }
 }
