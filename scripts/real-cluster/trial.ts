@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { range } from 'd3-array';
 import type { FaultConfig } from '../../src/model/faults/config.js';
+import { churnCycleUs } from '../../src/model/workload/kubernetes/churn-phase.js';
 import { firstApiserverOf } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
 import { NAMESPACES } from '../../src/model/workload/kubernetes/objects-at-start.js';
 import { KUBELET } from '../../src/model/workload/kubernetes/timing.js';
@@ -68,7 +69,10 @@ export class Trial {
     const { scenario, options } = this.plan;
     const { cluster, users } = await this.setUp();
     this.note('warming up');
-    await sleepUntil(nowUs() + users.startChurn() + SETTLE_US);
+    // Like replication 0 of the simulation, the measurement begins at the moment when the users create their objects.
+    const churnStartUs = nowUs();
+    const cycleUs = churnCycleUs(options) ?? 1;
+    await sleepUntil(churnStartUs + Math.ceil((users.startChurn() + SETTLE_US) / cycleUs) * cycleUs);
 
     const busyRatio = watchCores();
     const startUs = nowUs();

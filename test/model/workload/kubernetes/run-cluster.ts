@@ -26,6 +26,7 @@ export function runCluster(workload: object, after: string, otherSections: objec
   return {
     value: (metric: string): number => result.metrics[metric]?.value ?? 0,
     calls: [...calls.values()].filter(({ atUs }) => atUs >= startUs),
+    startUs,
     warnings: resultWarnings([result]),
   };
 }
