@@ -59,7 +59,7 @@ export interface CallHandlerParts
   readonly header: () => ResponseHeader;
   readonly store: MvccStore;
   readonly lessor: Lessor;
-  readonly backend: Pick<Backend, 'whenFree'>;
+  readonly backend: Pick<Backend, 'whenFree' | 'whenRevisionReadable'>;
   readonly applier: { readonly appliedIndex: number };
   readonly driver: Pick<RaftDriver, 'raw' | 'ask'>;
   readonly leadership: Pick<Leadership, 'lead' | 'leads'>;
@@ -100,12 +100,15 @@ export class CallHandler {
       this.mutate(call, done);
       return;
     }
+    if (request.kind === 'range' || request.kind === 'txn') this.read(request, { deadlineUs, done, sendPart });
+    else if (request.kind === 'move-leader') this.moveLeader(request.target, deadlineUs, done);
+    else this.parts.backend.whenRevisionReadable(() => this.answerFromMemory(call, done));
+  }
+
+  /** Serves the calls that need neither Raft's log nor the store's keys. */
+  private answerFromMemory({ request, deadlineUs }: ServerCall, done: Done): void {
     const { header, renewals, lessor, simulator, driver, applier } = this.parts;
     switch (request.kind) {
-      case 'range':
-      case 'txn':
-        this.read(request, { deadlineUs, done, sendPart });
-        return;
       case 'status': {
         const own = header();
         const [raftIndex, raftAppliedIndex] = [driver.raw.commitIndex, applier.appliedIndex];
@@ -113,9 +116,6 @@ export class CallHandler {
         done(this.parts.roster.isLearner ? { ...status, isLearner: true } : status);
         return;
       }
-      case 'move-leader':
-        this.moveLeader(request.target, deadlineUs, done);
-        return;
       case 'lease-keep-alive': {
         const { leaseId } = request;
         renewals.renew(leaseId, deadlineUs, (result) =>
