@@ -16,6 +16,7 @@ const LABELS = {
   rollout: 'rollout, s',
   user_calls_failed: 'failed user calls',
   user_write_gap: "longest time without a user's write, s",
+  user_latency_median: 'median user call, ms',
   leases_lost: 'leader election leases lost',
   nodes_not_ready: 'NotReady nodes',
   nodes_not_ready_time: 'time with NotReady nodes, s',
@@ -37,11 +38,12 @@ function simulatedText({ min, median, max } = {}, measured) {
   return Math.abs(judged - measured) <= TOLERANCE * measured ? text : `**${text}**`;
 }
 
-/** The trials on a whole cluster that one version has predicted. */
-export const wholeClusterTable = (version) => () => {
+/** The trials on a whole cluster that one version has predicted, in one of its series; the first series has no name. */
+export const wholeClusterTable = (version, series) => () => {
   const [trials, today] = [readRecords('measured'), readJson('whole-cluster/simulated.json')];
   const rows = [];
-  for (const { scenario, compared, predicted } of readRecords('predicted').filter((each) => each.version === version)) {
+  const predictions = readRecords('predicted').filter((each) => each.version === version && each.series === series);
+  for (const { scenario, compared, predicted } of predictions) {
     for (const metric of compared) {
       const values = trials.filter((trial) => trial.scenario === scenario).map(({ metrics }) => metrics[metric]);
       const simulated = today.find((row) => row.scenario === scenario && row.metric === metric);

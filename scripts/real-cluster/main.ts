@@ -99,7 +99,7 @@ async function main(): Promise<void> {
   const save = (name: string, text: string) => out !== undefined && writeFileSync(join(out, name), text);
 
   console.error('simulating');
-  const prediction = predictionFrom(range(1, seeds + 1).map((seed) => simulate(plan, seed)));
+  const prediction = predictionFrom(range(1, seeds + 1).map((seed) => simulate(plan, { seed })));
   save('predicted.json', `${JSON.stringify(prediction)}\n`);
   if (isSimulationOnly) return console.log(comparisonTable(prediction, undefined, calls));
 

@@ -19,7 +19,11 @@ import type { ClusterScenario } from './scenario.js';
 /** The names that the model's callers have in a real audit log, where they differ. */
 const REAL_CALLERS: Readonly<Record<string, string>> = { heartbeat: 'kubelet', probe: 'admin' };
 
-export function simulate({ scenario, document, options }: ClusterScenario, seed: number): Metrics {
+/** `replication` sets the phase of the users' timers, if the scenario has faults. A trial has that of replication 0. */
+export function simulate(
+  { scenario, document, options }: ClusterScenario,
+  { seed = 1, replication = 0 }: { readonly seed?: number; readonly replication?: number } = {},
+): Metrics {
   const observations = new Observations();
   const calls = recordCalls(observations);
   const history = new WriteHistory(observations);
@@ -27,7 +31,7 @@ export function simulate({ scenario, document, options }: ClusterScenario, seed:
   const { result, startUs, endUs } = runScenario(
     { ...scenario, seed: String(seed) },
     {
-      replication: 0,
+      replication,
       document,
       version: 'development',
       observations,

@@ -38,7 +38,7 @@ function measured(name: string): Metrics {
 test.each(Object.entries(KNOWN_DIFFERENCES))(
   'in %s, the model makes the calls of a real cluster, except for the known differences',
   (name, known) => {
-    const [real, simulated] = [measured(name), simulate(readScenario(`${FOLDER}${name}.yaml`), 1)];
+    const [real, simulated] = [measured(name), simulate(readScenario(`${FOLDER}${name}.yaml`))];
     const calls = [...union(Object.keys(real), Object.keys(simulated))].filter(
       (metric) => metric.startsWith('calls: ') && !BACKGROUND.test(metric),
     );
