@@ -4,10 +4,40 @@
  * server, `withVariant` hooks of the public plug-in interface, and `client` a client's choice of endpoint.
  */
 import type { WatchResponse } from '../../model/api/index.js';
+import { etcdDecisions, type MemberOverrides } from '../../model/etcd/index.js';
+import { ReadOnly } from '../../model/raft/read-only.js';
+import { etcdRules } from '../../model/raft/rules.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
 /** The interval between lease checkpoints: well below the longest TTL in a check. */
 export const CHECKPOINT_US = 1_100_000;
+
+/** A leader decides by Raft's commit index whether a read may proceed, but gives the read the commit index of the last Ready. */
+const readIndexOfLastReady: MemberOverrides = () => {
+  let readyCommit = 0;
+  return {
+    decisions: {
+      ...etcdDecisions,
+      started({ raw }) {
+        const ready = raw.ready.bind(raw);
+        raw.ready = () => {
+          readyCommit = raw.commitIndex;
+          return ready();
+        };
+      },
+    },
+    rules: {
+      ...etcdRules,
+      // Raft asks this right before it queues a read. Reads that have waited for the first commit keep the right index.
+      mayAnswerReads(raft) {
+        const { readOnly, postponedReads } = raft;
+        const index = postponedReads.length > 0 ? raft.log.committed : readyCommit;
+        readOnly.add = ({ request }) => ReadOnly.prototype.add.call(readOnly, { request, index });
+        return etcdRules.mayAnswerReads(raft);
+      },
+    },
+  };
+};
 
 /** Seeded bugs in reads, leases and watches, and in a client's choice of a member. */
 export const serviceMutants: readonly Mutant[] = [
@@ -28,6 +58,13 @@ export const serviceMutants: readonly Mutant[] = [
     source: 'Raft thesis §6.4, step 1; etcd issue 7331',
     property: 'Linearizability',
     overrides: withRules({ mayAnswerReads: () => true }),
+  },
+  {
+    name: 'read-index-of-last-ready',
+    source:
+      'like TiKV issue 9239: a read gets the commit index of the last Ready, although Raft has committed more since',
+    property: 'Fresh Read Index',
+    overrides: readIndexOfLastReady,
   },
   {
     name: 'read-confirmed-by-one-answer',

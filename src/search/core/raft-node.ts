@@ -40,6 +40,8 @@ export type PeerProgress = Readonly<
 export interface ReadContext {
   /** The highest index that any member had applied when the read began. */
   readonly atLeast: number;
+  /** The highest commit index when the read began, and a member that had it. */
+  readonly committed: { readonly index: number; readonly member: string };
   /** The step at which the read began, which also identifies it. */
   readonly beganMs: number;
 }

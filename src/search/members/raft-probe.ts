@@ -16,6 +16,8 @@ export interface RaftProbe {
   ticked(raw: RawNode): void;
   /** Raft has processed a message or a request. */
   acted(raw: RawNode): void;
+  /** The member is about to ask Raft for a read index, with this context. */
+  reading(raw: RawNode, context: unknown): void;
 }
 
 /** Members that behave as `overrides` says, and that also report to the probe. */
@@ -25,6 +27,16 @@ export function withProbe(overrides: MemberOverrides | undefined, probe: RaftPro
     const inner = own?.decisions ?? etcdDecisions;
     const decisions: MemberDecisions = {
       ...inner,
+      started(process) {
+        inner.started(process);
+        // No decision sees a ReadIndex request, so Raft's own method is wrapped.
+        const { raw } = process;
+        const readIndex = raw.readIndex.bind(raw);
+        raw.readIndex = (context) => {
+          probe.reading(raw, context);
+          return readIndex(context);
+        };
+      },
       step(raw, message) {
         probe.receiving(raw, message);
         inner.step(raw, message);

@@ -1,12 +1,14 @@
 /*
- * `--waive PROPERTY` of `check` and `replay`: a property that the user knows to be violated, so that the search goes on to others.
+ * `--waive PROPERTY` of `check` and `replay`, and the library's `waive`: a property that the user knows to be violated, so that the search goes on to others.
  */
 
 import {
   A_BUSY_TRANSFER_SUCCEEDS,
   A_DEAF_LEADER_IS_REPLACED,
   A_TRANSFER_SUCCEEDS,
+  builtInProperties,
   checkedProperties,
+  waiverName,
 } from '../../checking/properties.js';
 import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import { UsageError } from '../../cli/failure.js';
@@ -20,27 +22,31 @@ const STRICTER_FORMS: ReadonlyMap<string, string> = new Map([
 
 /**
  * @param names as they were typed: in any case, and with hyphens or spaces
+ * @param refuse makes the error for the option's user, from the text that follows the option's name
  * @returns the properties' own names, and those of their stricter forms
- * @throws UsageError for an unknown name
+ * @throws for an unknown name
  */
-export function waivedProperties(names: readonly string[] = []): string[] {
-  const plain = (name: string): string => name.toLowerCase().replaceAll(' ', '-');
-  const properties = new Map(
-    Object.values(checkedProperties())
-      .flat()
-      .map((property) => [plain(property), property]),
-  );
+export function waivedProperties(
+  names: readonly string[] = [],
+  refuse = (text: string, hint?: string): Error => new UsageError(`--waive${text}`, hint),
+): string[] {
+  const properties = new Map(builtInProperties().map((property) => [waiverName(property), property]));
   const waived = new Set<string>();
   for (const name of names) {
-    const property = properties.get(plain(name));
+    const property = properties.get(waiverName(name));
     if (property === undefined) {
-      const close = nearest(plain(name), [...properties.keys()]);
+      const close = nearest(waiverName(name), [...properties.keys()]);
       const hint =
         close === undefined ? `expected one of ${[...properties.keys()].join(', ')}` : `did you mean ${close}?`;
-      throw new UsageError(`--waive ${name}: no such property`, hint);
+      throw refuse(` ${name}: no such property`, hint);
     }
     waived.add(property).add(STRICTER_FORMS.get(property) ?? property);
   }
-  if (waived.size === properties.size) throw new UsageError('--waive: no property is left to check');
+  if (
+    Object.values(checkedProperties())
+      .flat()
+      .every((each) => waived.has(each))
+  )
+    throw refuse(': no property is left to check');
   return [...waived];
 }
