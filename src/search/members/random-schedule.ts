@@ -57,6 +57,9 @@ const DISRUPTIONS = {
   restart: { weight: 1 },
 } satisfies Faults;
 
+/** The disruptions during which a member keeps running, and acts on what it last knew. */
+const CUTS: readonly string[] = ['partition', 'cut-link'];
+
 /** An operator does these at any time, whatever else goes on. */
 const MAINTENANCE = {
   defragment: { weight: 3 },
@@ -146,8 +149,17 @@ export function drawSchedule(
     return { ...schedule, awaitsLeases: true, steps: adaptSteps(replaced, settings, runMs) };
   }
 
+  // Some runs nest their disruptions instead. Runs that change the membership keep theirs, since their bugs need many changes.
+  const changesMembers = hasFault(schedule.steps, 'change-members', 'add-learner');
+  const canNest = settings.voters >= 3 && !changesMembers && CUTS.some((action) => actions.includes(action));
+  if (canNest && draws.chance(0.4)) {
+    const others = faults.filter(({ action }) => !(action in DISRUPTIONS));
+    const nested = [...others, ...drawNestedDisruptions(draws, shape, weightedActions(DISRUPTIONS, actions))];
+    return { ...schedule, steps: adaptSteps([...nested, ...drawCalls(draws, shape, nested)], settings, runMs) };
+  }
+
   // The strict check refuses the riskiest changes of membership, so most schedules do without it.
-  const isStrict = hasFault(schedule.steps, 'change-members', 'add-learner') && draws.chance(0.25);
+  const isStrict = changesMembers && draws.chance(0.25);
   return isStrict ? { ...schedule, settings: { strictReconfigCheck: true, ...settings } } : schedule;
 }
 
@@ -270,6 +282,41 @@ function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly s
     if (action === 'cut-link' && draws.chance(0.5)) steps.push(...split(step, draws.shuffled(members)));
     else steps.push(mayLast && draws.chance(0.1) ? { ...step, lasting: true } : step);
     if (step.after === undefined) atMs += draws.chance(0.25) ? draws.below(30) : forMs + draws.below(2 * timeoutMs);
+  }
+  return steps;
+}
+
+/**
+ * Draws a series of cuts, each with short disruptions of any kind inside it. These come right after the cut begins, when nobody has
+ * noticed it yet, and late in it, when timeouts have expired.
+ *
+ * @param weighted the allowed disruptions, each as often as its weight says
+ */
+function drawNestedDisruptions(
+  draws: Stream,
+  { runMs, timeoutMs, voters }: RunShape,
+  weighted: readonly string[],
+): FaultStep[] {
+  const outerActions = weighted.filter((action) => CUTS.includes(action));
+  const innerActions = weighted.filter((action) => action !== 'change-members');
+  const drawStep = (actions: readonly string[], targets: readonly Target[]) => {
+    const action = draws.pickFrom(actions);
+    return { kind: 'fault', action, target: draws.pickFrom(targets), options: drawOptions(draws, action) } as const;
+  };
+
+  const steps: FaultStep[] = [];
+  for (let atMs = 100 + draws.below(400); atMs < runMs; ) {
+    const forMs = Math.min(draws.pickFrom([1, 1, 2]) * timeoutMs, runMs);
+    steps.push({ ...drawStep(outerActions, ['leader', 'leader', 'follower']), atMs, forMs });
+    const earlyMs = times(1 + draws.below(2), () => atMs + 1 + draws.below(30));
+    const lateMs = atMs + forMs - draws.below(Math.ceil(forMs / 4));
+    for (const innerMs of [...earlyMs, lateMs].filter((ms) => ms < runMs)) {
+      const inner = drawStep(innerActions, ['follower', 'follower', 'follower', 'leader']);
+      const step = { ...inner, atMs: innerMs, forMs: draws.pickFrom([5, 5, 50]) };
+      // A member that is down is no follower, so copies of a crash reach all followers at once.
+      steps.push(...times(step.target === 'follower' && draws.chance(0.5) ? voters - 1 : 1, () => step));
+    }
+    atMs += forMs + draws.below(timeoutMs);
   }
   return steps;
 }
