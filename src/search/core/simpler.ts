@@ -43,6 +43,13 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
       yield { ...current(), steps: current().steps.toSpliced(from, size) };
   }
 
+  // A write in place of a membership change. Raft turns a change that it refuses into an empty entry, and any entry may do.
+  for (let i = 0; i < current().steps.length; i++) {
+    const { steps } = current();
+    const { atMs, member, change } = steps[i]!;
+    if (change !== undefined) yield { ...current(), steps: steps.with(i, { atMs, member, action: 'propose' }) };
+  }
+
   // Simpler membership changes.
   for (let i = 0; i < current().steps.length; i++) {
     const { steps } = current();
