@@ -115,6 +115,7 @@ export class CheckSubject {
     { mutant, plugIns, only, waived = [] }: CheckRunOptions,
   ) {
     this.plugIns = plugIns?.();
+    if (level === 'core') this.plugIns?.dropClock();
     const variant = settings.variant && this.plugIns?.variant(settings.variant);
     this.overrides = (variant ?? mutant)?.overrides;
     this.decisions = variant?.decisions ?? [];

@@ -8,7 +8,7 @@
  */
 
 import { type ArgumentCheck, describe, InvalidArgument } from './arguments.js';
-import { brokenRule, type ErrorKind, PlugInError, type RuleId } from './rules.js';
+import { brokenRule, type ErrorKind, located, PlugInError, type RuleId } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.js';
 import type { Activity, Watchdog } from './watchdog.js';
@@ -38,8 +38,8 @@ interface GuardOptions {
   readonly file: string;
   /** Index of the file in the watchdog's list. */
   readonly fileIndex?: number;
-  /** Virtual time, µs. */
-  readonly nowUs: () => number;
+  /** Virtual time, µs; undefined in a run that has no clock. */
+  readonly nowUs: () => number | undefined;
   readonly watchdog?: Watchdog | undefined;
 }
 
@@ -56,7 +56,7 @@ export class Guard {
   private doing: Activity = 'loading';
   private depth = 0;
   private steps = 0;
-  private lastUs = -1;
+  private lastUs: number | undefined = -1;
   private callsAtInstant = 0;
 
   constructor(options: GuardOptions) {
@@ -68,7 +68,7 @@ export class Guard {
   run<T>(doing: Activity, work: () => T): T {
     const { watchdog, fileIndex = 0, nowUs } = this.options;
     this.countCall(doing);
-    const outer = watchdog?.begin({ file: fileIndex, doing }, nowUs());
+    const outer = watchdog?.begin({ file: fileIndex, doing }, nowUs() ?? Number.NaN);
     if (this.depth++ === 0) this.steps = 0;
     this.doing = doing;
     enterPlugIn();
@@ -113,8 +113,7 @@ export class Guard {
    */
   fail(rule: RuleId | ErrorKind, text: string, cause: unknown = new Error()): never {
     const { file, isBalancer, nowUs } = this.options;
-    const location = [sourceLineOf(cause) ?? [], `at ${nowUs() / 1000} ms`].flat().join(', ');
-    throw new PlugInError(file, brokenRule(rule, isBalancer), `${text} (${location})`);
+    throw new PlugInError(file, brokenRule(rule, isBalancer), located(text, sourceLineOf(cause), nowUs()));
   }
 
   private callable<T extends object>(inner: T, name: keyof T & string, { takes, gives }: Call) {

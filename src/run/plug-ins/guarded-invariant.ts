@@ -1,10 +1,11 @@
 /*
  * Validates and wraps an invariant from a user's plug-in. An invariant's `start` returns hooks that are called before or after
- * the events of a run, and that return a text if the invariant is violated.
+ * the events of a run, and that return a text or fail an assertion if the invariant is violated.
  */
 
 import type { Invariant, InvariantCheck, InvariantEvent } from '../../checking/invariants/invariant.js';
 import { describe } from './arguments.js';
+import { assertionText, isPassedAssertion } from './assertions.js';
 import type { Guard } from './guard.js';
 
 /** The events that an invariant can subscribe to. They are written as a record, so that the compiler notices a missing kind. */
@@ -72,7 +73,15 @@ export function guardedInvariant(invariant: Invariant, guard: Guard): Invariant 
   return {
     ...invariant,
     start(view) {
-      const check = guard.run('start', () => invariant.start(view));
+      const check = guard.run('start', (): InvariantCheck => {
+        try {
+          return invariant.start(view);
+        } catch (error) {
+          // A violation needs an event, so it is reported at the first one.
+          const text = `in start: ${assertionText(error)}`;
+          return { after: () => text };
+        }
+      });
       const hooks = (['before', 'after'] as const).filter((hook) => check?.[hook] !== undefined);
       if (hooks.length === 0) {
         guard.fail('value', `start returned ${describe(check)}, expected an object with before or after`);
@@ -85,7 +94,14 @@ export function guardedInvariant(invariant: Invariant, guard: Guard): Invariant 
 function guardedHook(check: InvariantCheck, hook: keyof InvariantCheck, guard: Guard): InvariantCheck[typeof hook] {
   if (typeof check[hook] !== 'function') guard.fail('value', `${hook} is ${describe(check[hook])}`);
   return (event) => {
-    const found: unknown = guard.run(hook, () => check[hook]!(event));
+    const found: unknown = guard.run(hook, () => {
+      try {
+        const result = check[hook]!(event);
+        return isPassedAssertion(result) ? undefined : result;
+      } catch (error) {
+        return assertionText(error);
+      }
+    });
     if (found === undefined || typeof found === 'string') return found;
     return guard.fail(
       'value',

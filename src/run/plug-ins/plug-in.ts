@@ -10,7 +10,7 @@ import type { CheckLevel, Invariant } from '../../checking/invariants/invariant.
 import { expectationOf } from '../../compat/event-names.js';
 import { areTexts, inCurrentForm } from '../../compat/plug-in.js';
 import { type EarlierFault, injectorName } from '../../compat/strike.js';
-import { declarationProblem, type OptionDeclarations, type Phrase } from '../../engine/index.js';
+import { declarationProblem, nearest, type OptionDeclarations, type Phrase } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { DecisionName, Variant } from '../../model/etcd/variant.js';
 import type { Workload } from '../../model/workload/index.js';
@@ -21,12 +21,13 @@ import { decisionsOf, decisionsProblem } from './guarded-variant.js';
 import { brokenRule, PlugInError } from './rules.js';
 
 /** The object that a plug-in file exports, with its kind. */
-export type PlugIn =
+export type PlugIn = { readonly warning?: string } & (
   | { readonly kind: 'balancer'; readonly file: string; readonly object: PickerPolicy }
   | { readonly kind: 'workload'; readonly file: string; readonly object: Workload }
   | { readonly kind: 'fault'; readonly file: string; readonly object: EarlierFault }
-  | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant; readonly warning?: string }
-  | { readonly kind: 'variant'; readonly file: string; readonly object: Variant };
+  | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant }
+  | { readonly kind: 'variant'; readonly file: string; readonly object: Variant }
+);
 
 export type PlugInKind = PlugIn['kind'];
 
@@ -47,7 +48,7 @@ export interface PlugInDescription {
   readonly stableLeader?: boolean;
   /** Of an invariant: whether it holds in Raft alone, in complete etcd members, or in both. */
   readonly levels?: readonly CheckLevel[];
-  /** Of an invariant: why it may not get the events that it waits for. */
+  /** A member that looks misspelt, or why an invariant may not get the events that it waits for. */
   readonly warning?: string;
 }
 
@@ -59,6 +60,8 @@ interface Shape {
   /** The members that hold the plug-in's name and summary. */
   readonly name: string;
   readonly summary: string;
+  /** Further optional members, whose values are checked elsewhere. */
+  readonly others?: readonly string[];
 }
 
 const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
@@ -88,11 +91,13 @@ const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
       inject: 'function',
       options: 'object?',
     },
+    others: ['effect'],
   },
   invariant: {
     name: 'property',
     summary: 'meaning',
     members: { property: 'text', meaning: 'text', start: 'function' },
+    others: ['events', 'levels', 'eventNames'],
   },
   workload: {
     name: 'kind',
@@ -103,6 +108,7 @@ const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
     name: 'name',
     summary: 'summary',
     members: { name: 'name', summary: 'text', decisions: 'object', remember: 'function?', options: 'object?' },
+    others: ['stableLeader'],
   },
 };
 
@@ -164,8 +170,20 @@ export function recognise(file: string, object: unknown, code = codeOf(object)):
   }
   const problem = shapeProblem(kind, object);
   if (problem !== undefined) throw new PlugInError(file, brokenRule('shape', kind === 'balancer'), problem);
-  const warning = kind === 'invariant' ? expectationOf(object as Invariant, code).warning : undefined;
+  const eventWarning = kind === 'invariant' ? expectationOf(object as Invariant, code).warning : undefined;
+  const warning = [...misspeltMembers(kind, object as object), eventWarning ?? []].flat().join('; ');
   return { kind, file, object: inCurrentForm[kind](object as never, code), ...(warning && { warning }) } as PlugIn;
+}
+
+/** Warnings about members that resemble an absent optional one. Other unknown members are allowed, since a plug-in may use them itself. */
+function misspeltMembers(kind: PlugInKind, object: object): string[] {
+  const { members, others = [] } = SHAPES[kind];
+  const known = [...Object.keys(members), ...others];
+  const absent = known.filter((name) => !(name in object));
+  return Object.keys(object).flatMap((name) => {
+    const close = known.includes(name) ? undefined : nearest(name, absent);
+    return close === undefined ? [] : `"${name}" has no effect; did you mean ${close}?`;
+  });
 }
 
 /** Stands in for the source of an object that has no module: the text of its functions and other values. */
@@ -220,7 +238,7 @@ export function description(plugIn: PlugIn): PlugInDescription {
     options: { ...options },
     ...own,
     ...(kind === 'invariant' && levels && { levels: [...levels] }),
-    ...(plugIn.kind === 'invariant' && plugIn.warning && { warning: plugIn.warning }),
+    ...(plugIn.warning && { warning: plugIn.warning }),
   };
 }
 

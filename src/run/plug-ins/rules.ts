@@ -16,7 +16,7 @@ export const RULES = {
   B14: 'within 30 s after the last fault every watch is open again',
   P1: 'its file loads and exports one object of one kind, under a name that is not taken',
   P2: 'it returns, and passes on, values of the right type',
-  P3: 'nothing throws',
+  P3: 'nothing throws, except that an invariant may fail an assertion, which counts as a violation',
   P4: 'every call returns, virtual time advances, and memory does not run out',
   P5: 'time and randomness come from the simulator alone',
   P6: 'it does not modify its arguments, built-in objects or the process',
@@ -39,6 +39,12 @@ export type ErrorKind = keyof typeof BROKEN_BY;
 /** The rule that a kind of error breaks. The id of a rule is returned unchanged. */
 export function brokenRule(mistake: ErrorKind | RuleId, isBalancer: boolean): RuleId {
   return mistake in RULES ? (mistake as RuleId) : BROKEN_BY[mistake as ErrorKind][isBalancer ? 'balancer' : 'other'];
+}
+
+/** Adds the plug-in's line and the virtual time to the text of an error, as far as they are known. */
+export function located(text: string, line: string | undefined, nowUs: number | undefined): string {
+  const parts = [line ?? [], nowUs === undefined ? [] : `at ${nowUs / 1000} ms`].flat();
+  return parts.length === 0 ? text : `${text} (${parts.join(', ')})`;
 }
 
 /** A plug-in cannot be used. This is bad input, so the message names the file and the broken rule. */

@@ -3,7 +3,7 @@
  * shared memory (a `Watchdog`). The thread that waits for the worker polls them here.
  */
 
-import { brokenRule, type ErrorKind, PlugInError } from './rules.js';
+import { brokenRule, type ErrorKind, located, PlugInError } from './rules.js';
 import { isBalancerActivity, type Watchdog } from './watchdog.js';
 
 /** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
@@ -67,10 +67,10 @@ export async function supervise<T>(
 
 /** Blames the running plug-in, or all of them if none is running. */
 function blame({ busy, nowUs }: Watchdog, files: readonly string[], mistake: ErrorKind, did: string): PlugInError {
-  const at = `(at ${nowUs / 1000} ms)`;
-  if (busy === undefined) return new PlugInError(files.join(', '), brokenRule(mistake, false), `${did} ${at}`);
+  const text = located(did, undefined, Number.isNaN(nowUs) ? undefined : nowUs);
+  if (busy === undefined) return new PlugInError(files.join(', '), brokenRule(mistake, false), text);
   const { file, doing } = busy;
-  return new PlugInError(files[file]!, brokenRule(mistake, isBalancerActivity(doing)), `${doing} ${did} ${at}`);
+  return new PlugInError(files[file]!, brokenRule(mistake, isBalancerActivity(doing)), `${doing} ${text}`);
 }
 
 /** CPU time of this process with all its threads. */

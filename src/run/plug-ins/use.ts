@@ -44,14 +44,14 @@ export class PlugInUse {
   private readonly watchdog: Watchdog | undefined;
   /** All clients share one object per policy. */
   private readonly policies = new Map<string, PickerPolicy>();
-  private clock: { readonly nowUs: number } = { nowUs: 0 };
+  private clock: { readonly nowUs: number } | undefined = { nowUs: 0 };
 
   constructor(plugIns: readonly PlugIn[], watchdog?: Watchdog) {
     this.watchdog = watchdog;
     this.plugIns = plugIns.map((plugIn, fileIndex) => {
       const { kind, file } = plugIn;
       const isBalancer = kind === 'balancer';
-      const guard = new Guard({ isBalancer, file, fileIndex, watchdog, nowUs: () => this.clock.nowUs });
+      const guard = new Guard({ isBalancer, file, fileIndex, watchdog, nowUs: () => this.clock?.nowUs });
       return { ...plugIn, name: description(plugIn).name, guard };
     });
     for (const { name, object, guard } of this.of('balancer')) this.policies.set(name, guardedBalancer(object, guard));
@@ -89,7 +89,12 @@ export class PlugInUse {
 
   /** The run's virtual time. */
   get nowUs(): number {
-    return this.clock.nowUs;
+    return this.clock?.nowUs ?? 0;
+  }
+
+  /** Declares that the run has no clock, so that errors name no time. */
+  dropClock(): void {
+    this.clock = undefined;
   }
 
   get invariants(): readonly Invariant[] {
@@ -113,7 +118,8 @@ export class PlugInUse {
     const changed = this.plugIns.length === 0 ? undefined : restoreBuiltIns();
     if (changed === undefined) return error;
     const files = this.plugIns.map(({ file }) => file).join(', ');
-    return new PlugInError(files, 'P6', `changed ${changed} (before ${this.clock.nowUs / 1000} ms)`);
+    const when = this.clock === undefined ? '' : ` (before ${this.clock.nowUs / 1000} ms)`;
+    return new PlugInError(files, 'P6', `changed ${changed}${when}`);
   }
 
   private of<Kind extends PlugInKind>(kind: Kind) {

@@ -76,7 +76,7 @@ export class Watchdog {
       : { file: Math.floor(code / ACTIVITIES.length), doing: ACTIVITIES[code % ACTIVITIES.length]! };
   }
 
-  /** Virtual time of the last heartbeat. */
+  /** Virtual time of the last heartbeat; NaN in a run that has no clock. */
   get nowUs(): number {
     return this.times[NOW_US]!;
   }
