@@ -34,17 +34,21 @@ export function warnOnce(warning: string): void {
   givenWarnings.add(warning);
 }
 
-/** @param known has a key for each option */
+/**
+ * @param known has a key for each option
+ * @param ownHint a better hint than the closest option, if the caller has one for this name
+ */
 export function warnOfUnknownOptions<Options extends object>(
   functionName: string,
   options: Options,
   known: Record<keyof Options, true>,
+  ownHint?: (name: string) => string | undefined,
 ): void {
   const names = Object.keys(known);
-  for (const name of Object.keys(options)) {
+  for (const name of Object.keys(options ?? {})) {
     if (names.includes(name)) continue;
     const suggestion = nearest(name, names);
     const hint = suggestion === undefined ? `its options are ${names.join(', ')}` : `did you mean ${suggestion}?`;
-    warnOnce(`${functionName} has no option "${name}"; ${hint}`);
+    warnOnce(`${functionName} has no option "${name}"; ${ownHint?.(name) ?? hint}`);
   }
 }

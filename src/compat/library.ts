@@ -1,5 +1,6 @@
 /* The deprecated functions and signatures of the library's first release, as adapters to the current code. */
 
+import { warnOfUnknownOptions } from '../cli/library-arguments.js';
 import { balancers } from '../model/client/index.js';
 import * as run from '../run/index.js';
 import { watchMemory } from '../run/jobs/memory.js';
@@ -39,8 +40,16 @@ export interface EarlierParseOptions {
 export function parseWithoutThrowing(
   text: string | Uint8Array,
   fileName: string,
-  { recordingProblem, modelProblem, ...options }: EarlierParseOptions = {},
+  given: EarlierParseOptions = {},
 ): Parsed {
+  warnOfUnknownOptions('parseScenario', given, {
+    set: true,
+    vary: true,
+    choices: true,
+    recordingProblem: true,
+    modelProblem: true,
+  });
+  const { recordingProblem, modelProblem, ...options } = given;
   const fileProblem = (holds: string, file: string) =>
     (holds === 'recording' ? recordingProblem : modelProblem)?.(file);
   const parsed = parse(text, fileName, { ...options, fileProblem });
@@ -60,6 +69,15 @@ export type EarlierRunOptions = Pick<
 >;
 
 export function runResolved(scenario: ResolvedScenario, options: EarlierRunOptions): run.RunOutput {
+  warnOfUnknownOptions<EarlierRunOptions & Pick<run.RunOptions, 'observations'>>('runScenario', options, {
+    replication: true,
+    document: true,
+    version: true,
+    history: true,
+    tla: true,
+    plugIns: true,
+    observations: true,
+  });
   watchMemory();
   return run.runScenario(scenario, options);
 }
@@ -67,6 +85,41 @@ export function runResolved(scenario: ResolvedScenario, options: EarlierRunOptio
 export type EarlierSweepOptions = Omit<SweepOptions, 'where' | 'until' | 'cache' | 'onParsed'> & {
   readonly version?: string;
 };
+
+/** The options of the first release's `runSweep`. Later ones of the simulator's own sweeps pass through it too. */
+const EARLIER_SWEEP_OPTIONS = [
+  ...[
+    'text',
+    'fileName',
+    'version',
+    'set',
+    'axes',
+    'where',
+    'replications',
+    'until',
+    'baseline',
+    'jobs',
+    'shard',
+    'completed',
+  ],
+  ...[
+    'keepsRates',
+    'keepsOutcomes',
+    'keepsLatencies',
+    'onCell',
+    'onProgress',
+    'signal',
+    'plugIns',
+    'folder',
+    'inputs',
+    'cache',
+    'sharedExecutor',
+  ],
+];
+
+export function warnOfUnknownSweepOptions(options: object): void {
+  warnOfUnknownOptions('runSweep', options, Object.fromEntries(EARLIER_SWEEP_OPTIONS.map((name) => [name, true])));
+}
 
 /** An aborted sweep throws a plain `AbortError`. This class keeps `instanceof SweepAborted` true for that error. */
 export class SweepAborted extends Error {
@@ -82,13 +135,22 @@ export interface EarlierContractOptions extends ContractOptions {
   readonly pulse?: run.Watchdog | undefined;
 }
 
+export function warnOfUnknownContractOptions(functionName: string, options: EarlierContractOptions): void {
+  warnOfUnknownOptions(functionName, options, {
+    seed: true,
+    randomPlans: true,
+    options: true,
+    watchdog: true,
+    pulse: true,
+  });
+}
+
 export const balancerNames: readonly string[] = balancers.map(({ name }) => name);
 
 /** Checks a built-in balancer against the rules that every balancer must follow. Returns one result per rule. */
-export function checkShippedBalancer(
-  name: string,
-  { pulse, ...settings }: EarlierContractOptions,
-): readonly RuleVerdict[] {
+export function checkShippedBalancer(name: string, options: EarlierContractOptions): readonly RuleVerdict[] {
+  warnOfUnknownContractOptions('checkShippedBalancer', options);
+  const { pulse, ...settings } = options;
   return checkPolicy(
     balancers.find((balancer) => balancer.name === name),
     { watchdog: pulse, ...settings },
@@ -103,7 +165,9 @@ interface WatchOptions {
 }
 
 /** Calls `stuck` if a thread with plug-ins stalls, until `over` is called. */
-export function watchPulse(watchdog: run.Watchdog, { stuck, ...plugIns }: WatchOptions): { readonly over: () => void } {
+export function watchPulse(watchdog: run.Watchdog, options: WatchOptions): { readonly over: () => void } {
+  warnOfUnknownOptions('watchPulse', options, { files: true, patienceMs: true, stuck: true });
+  const { stuck, ...plugIns } = options;
   let over = (): void => {};
   const work = new Promise<void>((resolve) => {
     over = resolve;

@@ -20,7 +20,7 @@ export function whyNotCore(
   const decisions = plugIns.flatMap((each) => each.decisions ?? []);
   if (settings?.leaseReads || decisions.includes('holdsLease')) return 'lease-based reads need a clock';
   if (decisions.includes('readsLocally')) return 'local reads need a key-value store';
-  if (actions !== undefined) return "it cannot be restricted to the scenario's kinds of faults";
+  if (actions !== undefined) return 'it cannot be restricted to the chosen kinds of faults';
   return undefined;
 }
 

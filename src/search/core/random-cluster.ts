@@ -43,7 +43,7 @@ export function drawCluster(
   { constraints = {}, raft, safetyOnly, without = [], lacks = [] }: CoreSearch,
   fixed = coreSettingsOf(constraints),
 ): CoreSchedule {
-  const spares = fixed.spares ?? draws.pickFrom([0, 0, 0, 1, 2]);
+  const spares = fixed.spares ?? Math.max(draws.pickFrom([0, 0, 0, 1, 2]), fixed.learners ?? 0);
   const maxMessageBytes = draws.pickFrom([1, 1, 40, 1_048_576]);
   const drawn: DrawnSettings = {
     voters: draws.pickFrom([3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 2, 1]),
@@ -88,8 +88,18 @@ function drawUnsafe(draws: Stream, { checkQuorum, without = [] }: CoreSettings):
   };
 }
 
-/** The user's fixed settings that apply to the core. Delays and timeouts do not, since the core has no clock. */
+/** The settings of a search that apply to the core too. Delays and timeouts do not, since the core has no clock. */
+export const SETTINGS_OF_BOTH_LEVELS: readonly string[] = [
+  'voters',
+  'spares',
+  'names',
+  'variant',
+  'preVote',
+  'checkQuorum',
+  'maxInflight',
+  'maxMessageBytes',
+];
+
 function coreSettingsOf({ settings = {} }: ScheduleConstraints): Partial<CoreSettings> {
-  const shared = ['voters', 'spares', 'names', 'variant', 'preVote', 'checkQuorum', 'maxInflight', 'maxMessageBytes'];
-  return Object.fromEntries(Object.entries(settings).filter(([name]) => shared.includes(name)));
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => SETTINGS_OF_BOTH_LEVELS.includes(name)));
 }

@@ -1,19 +1,54 @@
 /* fast-check arbitraries for the *schedules* of `etcdsim check`, so that users can draw them in their own property tests. */
 
 import type { Arbitrary } from 'fast-check';
+import { warnOnce } from '../../cli/library-arguments.js';
 import { Stream } from '../../engine/index.js';
 import { drawCluster } from '../../search/core/random-cluster.js';
 import { runRandomWalk } from '../../search/core/run.js';
 import type { CoreSchedule, CoreSettings, CoreStep } from '../../search/core/schedule.js';
 import { type AnySchedule, describeSteps, isCore } from '../../search/levels.js';
 import { drawSchedule, type ScheduleConstraints } from '../../search/members/random-schedule.js';
-import type { Schedule } from '../../search/members/schedule.js';
+import type { CheckSettings, Schedule } from '../../search/members/schedule.js';
+import {
+  chosenFaults,
+  type FaultChoice,
+  joinedSettings,
+  knownSettings,
+  validSettings,
+  whyNotInjected,
+} from './library-settings.js';
 
 /** The caller's own copy of fast-check, so that etcdsim does not need one. */
 type FastCheck = Pick<typeof import('fast-check'), 'Arbitrary' | 'Value' | 'stream' | 'toStringMethod'>;
 
-/** Random schedules (a cluster's settings, requests and faults) for complete etcd members, as `etcdsim check` draws them. */
-export function schedules(fc: FastCheck, constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
+/** The settings to fix, either as they are or inside `settings`. The others are drawn for each schedule. */
+export interface ScheduleOptions extends Partial<Omit<CheckSettings, 'variant'>>, ScheduleConstraints, FaultChoice {}
+
+type FixedCoreSettings = Partial<Omit<CoreSettings, 'variant'>>;
+export interface CoreScheduleOptions extends FixedCoreSettings {
+  readonly settings?: FixedCoreSettings;
+}
+
+/**
+ * Random schedules (a cluster's settings, requests and faults) for complete etcd members, as `etcdsim check` draws them.
+ *
+ * @throws TypeError if `faults` or `withoutFaults` names a fault that does not exist
+ */
+export function schedules(fc: FastCheck, options: ScheduleOptions = {}): Arbitrary<Schedule> {
+  const { settings: nested, actions: earlierFaults, faults: _faults, withoutFaults: _without, ...flat } = options;
+  const reader = {
+    functionName: 'schedules',
+    level: 'members',
+    options: ['settings', 'faults', 'withoutFaults', 'actions'],
+  } as const;
+  const settings = joinedSettings('schedules', knownSettings(nested, reader), validSettings(flat, reader));
+
+  // `actions` is the earlier name of `faults`.
+  for (const problem of earlierFaults?.map(whyNotInjected) ?? [])
+    if (problem !== undefined) warnOnce(`schedules: ${problem}`);
+  const chosen = chosenFaults('schedules', options);
+  const actions = earlierFaults?.filter((name) => chosen?.includes(name) ?? true) ?? chosen;
+  const constraints = { settings, ...(actions && { actions }) };
   return arbitraryOf(fc, (draws) => drawSchedule(draws, constraints));
 }
 
@@ -23,8 +58,16 @@ export function schedules(fc: FastCheck, constraints: ScheduleConstraints = {}):
  */
 export function coreSchedules(
   fc: FastCheck,
-  settings: Partial<Omit<CoreSettings, 'variant'>> = {},
+  { settings: nested, ...flat }: CoreScheduleOptions = {},
 ): Arbitrary<CoreSchedule> {
+  const reader = { functionName: 'coreSchedules', level: 'core', options: ['settings'] } as const;
+  const settings: FixedCoreSettings = joinedSettings(
+    'coreSchedules',
+    knownSettings(flat, reader),
+    validSettings(nested, reader),
+  );
+  const { learners = 0, spares = learners } = settings;
+  if (learners > spares) warnOnce(`coreSchedules: learners are taken from the spares, so there are only ${spares}`);
   return arbitraryOf(fc, (draws) => {
     const schedule = drawCluster(draws, {}, settings);
     const steps: CoreStep[] = [];

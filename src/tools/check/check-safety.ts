@@ -5,8 +5,8 @@
  * A *variant* is a user's plug-in that changes Raft's or etcd's behaviour.
  */
 
-import { count } from '../../checking/history/shape.js';
-import { type Invariant, ViolationError } from '../../checking/index.js';
+import { count, list, text } from '../../checking/history/shape.js';
+import { type Invariant, ViolationError, violationText } from '../../checking/index.js';
 import { isCheckedAt } from '../../checking/properties.js';
 import { warnOfUnknownOptions, warnOnce } from '../../cli/library-arguments.js';
 import { version } from '../../cli/package-info.js';
@@ -14,13 +14,20 @@ import { optionProblems } from '../../engine/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
 import { description, PlugInUse, recognise } from '../../run/index.js';
 import { budgetOf } from '../../search/batches.js';
-import { type Counterexample, counterexampleLines } from '../../search/counterexample.js';
+import {
+  type Counterexample,
+  counterexampleLines,
+  newCounterexample,
+  replaySchedule,
+} from '../../search/counterexample.js';
 import { type Exploration, explore } from '../../search/explore.js';
 import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-out.js';
 import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
 import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../search/members/schedule.js';
 import { counterexampleOf } from '../../search/search.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
+import { chosenFaults, type FaultChoice, knownSettings, memberSettingFor } from './library-settings.js';
+import { waivedProperties } from './waivers.js';
 
 /** What to check; default: etcd, against the built-in properties. All runs share these objects. */
 export interface SafetySubject {
@@ -29,11 +36,13 @@ export interface SafetySubject {
   readonly variantOptions?: Readonly<Record<string, unknown>>;
   /** Checked in addition to the built-in properties. */
   readonly invariants?: readonly Invariant[];
+  /** Built-in properties that are not checked, such as `['read-quorum']`. */
+  readonly waive?: readonly string[];
 }
 
-const SUBJECT_OPTIONS = { variant: true, variantOptions: true, invariants: true } as const;
+const SUBJECT_OPTIONS = { variant: true, variantOptions: true, invariants: true, waive: true } as const;
 
-export interface SafetyOptions extends SafetySubject {
+export interface SafetyOptions extends SafetySubject, FaultChoice {
   /** Default: 1. */
   readonly seed?: string | number;
   /** How many schedules of complete members, and of the Raft core; default: as in `etcdsim check`. */
@@ -48,14 +57,16 @@ export interface SafetyReport extends Pick<Exploration, 'levels'> {
   readonly leftOut: readonly string[];
   /** The properties that no run put to the test. */
   readonly neverJudged: readonly string[];
+  /** The properties that `waive` has turned off. */
+  readonly waived: readonly string[];
 }
 
-/** A violation with the shrunk schedule that leads to it. The message has the steps in words. */
+/** A violation with the schedule that leads to it. Stored as JSON, `counterexample` is a file for `etcdsim replay`. */
 export class CounterexampleError extends ViolationError {
   readonly counterexample: Counterexample;
 
-  constructor(counterexample: Counterexample) {
-    super(counterexample.violation, counterexampleLines(counterexample).join('\n'));
+  constructor(counterexample: Counterexample, message = counterexampleLines(counterexample).join('\n')) {
+    super(counterexample.violation, message);
     this.counterexample = counterexample;
   }
 }
@@ -66,26 +77,43 @@ export class CounterexampleError extends ViolationError {
  * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options, and if nothing ran or an invariant never did
  */
 export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyReport> {
-  warnOfUnknownOptions('checkSafety', options, {
+  const known = {
     ...SUBJECT_OPTIONS,
     seed: true,
     runs: true,
     coreRuns: true,
     settings: true,
+    faults: true,
+    withoutFaults: true,
+  } as const;
+  warnOfUnknownOptions('checkSafety', options, known, (name) => {
+    const setting = memberSettingFor(name);
+    return setting && `did you mean settings: { ${setting} }?`;
   });
 
   // Validate the options. `settingsShape` and `count` return a list of problems.
   const { plugIns, described, variantSetting } = plugInsFor(options);
-  const constraints = { settings: { ...options.settings, ...variantSetting } };
+  const waived = waivedBy(options);
+  const actions = chosenFaults('checkSafety', options);
+  const settings = knownSettings(options.settings, { functionName: 'checkSafety', level: 'members' });
+  const constraints = { settings: { ...settings, ...variantSetting }, ...(actions && { actions }) };
   const { core, members: runs } = budgetOf(options);
-  const problems = settingsShape({ ...PLAIN_SETTINGS, ...constraints.settings }, 'settings');
+  const problems = settingsShape({ ...PLAIN_SETTINGS, ...options.settings, ...variantSetting }, 'settings');
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
   if (problems.length > 0) throw new TypeError(problems.join('\n'));
 
   // Search. The core is skipped if it cannot run the variant or the settings.
   const withPlugIns: WithPlugIns = async (run) => run(plugIns);
   const coreRuns = whyNotCore(constraints, described) === undefined ? core : 0;
-  const search = { seed: String(options.seed ?? 1), runs, coreRuns, constraints, withPlugIns, version: version() };
+  const search = {
+    seed: String(options.seed ?? 1),
+    runs,
+    coreRuns,
+    constraints,
+    waived,
+    withPlugIns,
+    version: version(),
+  };
   const explored = await explore(search);
   if (explored.found !== undefined)
     throw new CounterexampleError((await counterexampleOf(explored.found, search)).counterexample);
@@ -93,18 +121,19 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   // A search without a violation passes only if it has checked something.
   const reason = whyNoPass(explored, constraints, described);
   if (reason !== undefined) throw new TypeError(reason);
-  const { neverJudged } = claimsOf(explored, described);
-  return { levels: explored.levels, neverJudged, leftOut: omissions(explored, constraints, described) };
+  const { neverJudged } = claimsOf(explored, described, waived);
+  return { levels: explored.levels, neverJudged, waived, leftOut: omissions(explored, constraints, described) };
 }
 
 /**
  * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`.
  *
- * @throws ViolationError; PlugInError; TypeError if the level of the schedule cannot run the variant
+ * @throws CounterexampleError; PlugInError; TypeError if the level of the schedule cannot run the variant
  */
 export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}): void {
   warnOfUnknownOptions('checkSchedule', subject, SUBJECT_OPTIONS);
   const { plugIns, described, variantSetting } = plugInsFor(subject);
+  const waived = waivedBy(subject);
   const level = isCore(schedule) ? 'core' : 'members';
   for (const { name } of described.filter((each) => each.kind === 'invariant' && !isCheckedAt(level, each))) {
     warnOnce(
@@ -114,13 +143,24 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   }
 
   const { variant: _recorded, ...settings } = schedule.settings;
-  const { violation, needsClock } = runAtItsLevel(
-    { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule,
-    { plugIns },
-  );
+  knownSettings(settings, { functionName: 'checkSchedule', level });
+  const withVariant = { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule;
+  const { violation, needsClock } = runAtItsLevel(withVariant, { plugIns, waived });
   const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
   if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
-  if (violation !== undefined) throw new ViolationError(violation);
+  if (violation === undefined) return;
+
+  // fast-check prints the steps itself, so the message has only the violation.
+  const replayed = replaySchedule(withVariant, { plugIns, waived });
+  const counterexample = newCounterexample(withVariant, { ...replayed, violation }, { version: version() });
+  throw new CounterexampleError(counterexample, violationText(violation));
+}
+
+/** @throws TypeError if `waive` is not a list of built-in properties */
+function waivedBy({ waive = [] }: SafetySubject): string[] {
+  const [problem] = list(text)(waive, 'waive');
+  if (problem !== undefined) throw new TypeError(problem);
+  return waivedProperties(waive, (what, hint) => new TypeError(`waive${what}${hint ? `\nhint: ${hint}` : ''}`));
 }
 
 /**
@@ -132,8 +172,8 @@ function plugInsFor({ variant, variantOptions: options = {}, invariants = [] }: 
     ...(variant ? [recognise('variant', variant)] : []),
     ...invariants.map((each, i) => recognise(`invariants[${i}]`, each)),
   ];
-  for (const { name, warning } of all.map(description)) {
-    if (warning !== undefined) warnOnce(`the invariant ${name}: ${warning}`);
+  for (const { kind, name, warning } of all.map(description)) {
+    if (warning !== undefined) warnOnce(`the ${kind} ${name}: ${warning}`);
   }
   const [problem] = optionProblems(variant?.options ?? {}, options);
   if (problem !== undefined)

@@ -1,0 +1,137 @@
+/*
+ * Reads the settings and the faults that a test passes to `checkSafety`, `schedules` or `coreSchedules`.
+ *
+ * A setting is *nested* (`{ settings: { voters: 5 } }`) or *flat* (`{ voters: 5 }`). Whatever cannot be used gives a warning and not
+ * an error, since tests that passed it have always run. The search has two *levels*: complete etcd members, and Raft alone (the *core*).
+ */
+
+import { isObject } from '../../checking/history/shape.js';
+import type { CheckLevel } from '../../checking/index.js';
+import { warnOnce } from '../../cli/library-arguments.js';
+import { nearest } from '../../engine/index.js';
+import { describe } from '../../run/plug-ins/arguments.js';
+import { coreSettingsShape } from '../../search/core/schedule.js';
+import { CHECKED_FAULTS, UNCHECKED_FAULTS } from '../../search/members/random-schedule.js';
+import { settingsShape } from '../../search/members/schedule.js';
+import { CORE_SETTINGS, MEMBER_SETTINGS, type SettingDescription } from './setting-names.js';
+
+type Values = Readonly<Record<string, unknown>>;
+
+const LEVELS = {
+  members: { described: MEMBER_SETTINGS, shape: settingsShape, other: 'core', user: 'schedules and checkSafety' },
+  core: { described: CORE_SETTINGS, shape: coreSettingsShape, other: 'members', user: 'coreSchedules' },
+} as const;
+
+export interface SettingsReader {
+  readonly functionName: string;
+  readonly level: CheckLevel;
+  /** The options that may stand beside flat settings, so that a misspelt one gets the right suggestion. */
+  readonly options?: readonly string[];
+}
+
+/** The settings that exist at the level and have a value. Warns of the others. */
+export function knownSettings(given: object | undefined, reader: SettingsReader): Values {
+  const known: Record<string, unknown> = {};
+  for (const [name, value] of Object.entries(given ?? {})) {
+    if (value === undefined) continue;
+    if (Object.hasOwn(LEVELS[reader.level].described, name)) known[name] = value;
+    else warnOnce(`${reader.functionName} has no setting "${name}"; ${hintFor(name, value, reader)}`);
+  }
+  return known;
+}
+
+/** Like `knownSettings`, but also drops each invalid value, with a warning. */
+export function validSettings(given: object | undefined, reader: SettingsReader): Values {
+  const valid = Object.entries(knownSettings(given, reader)).filter(([name, value]) => {
+    const problem = LEVELS[reader.level]
+      .shape({ [name]: value }, '')
+      .find((text) => text.startsWith(`.${name}`) && !text.endsWith(': missing'));
+    if (problem !== undefined) warnOnce(`${reader.functionName} ignores the setting ${problem.slice(1)}`);
+    return problem === undefined;
+  });
+  return Object.fromEntries(valid);
+}
+
+/** Joins the two forms of settings. Where they differ, `preferred` counts. */
+export function joinedSettings(functionName: string, preferred: Values, other: Values): Values {
+  for (const [name, value] of Object.entries(other)) {
+    if (name in preferred && JSON.stringify(preferred[name]) !== JSON.stringify(value))
+      warnOnce(`${functionName} got ${name} both inside and outside of settings; it uses ${describe(preferred[name])}`);
+  }
+  return { ...other, ...preferred };
+}
+
+function hintFor(name: string, value: unknown, { level, options = [] }: SettingsReader): string {
+  if (name === 'variant') return 'pass a variant as the option "variant" of checkSafety or checkSchedule';
+  const { described, other } = LEVELS[level];
+  const scenarioSetting = settingForScenarioKey(name, described);
+  if (scenarioSetting === undefined && Object.hasOwn(LEVELS[other].described, name))
+    return `it exists only in ${LEVELS[other].user}`;
+
+  // A section of a scenario, such as `cluster: { members: 5 }`, is recognised by its keys.
+  const inSection = isObject(value) ? leafKeys(value).map((key) => settingForScenarioKey(key, described)) : [];
+  const names = Object.keys(described);
+  const close = scenarioSetting ?? nearest(name, [...names, ...options]) ?? inSection.find(Boolean);
+  return close === undefined ? `its settings are ${names.join(', ')}` : `did you mean ${close}?`;
+}
+
+function leafKeys(section: Values): string[] {
+  return Object.entries(section).flatMap(([key, value]) => (isObject(value) ? leafKeys(value) : key));
+}
+
+/** The setting that a scenario calls `key`. The key may be a whole path or its last part, in kebab-case or in camelCase. */
+function settingForScenarioKey(
+  key: string,
+  described: Readonly<Record<string, SettingDescription>>,
+): string | undefined {
+  const plain = (path: string): string => path.split('.').at(-1)!.replaceAll('-', '').toLowerCase();
+  const found = Object.entries(described).find(
+    ([, { scenarioKey }]) => scenarioKey && plain(scenarioKey) === plain(key),
+  );
+  return found?.[0];
+}
+
+/** The setting of complete members that `name` stands for, if it is one or a scenario's name for one. */
+export function memberSettingFor(name: string): string | undefined {
+  return Object.hasOwn(MEMBER_SETTINGS, name) ? name : settingForScenarioKey(name, MEMBER_SETTINGS);
+}
+
+/** Which kinds of faults the schedules of complete members have. */
+export interface FaultChoice {
+  /** Only these kinds are injected, such as `['crash', 'partition']`. Default: all. */
+  readonly faults?: readonly string[];
+  /** These kinds are never injected, such as `['clock-drift']`. */
+  readonly withoutFaults?: readonly string[];
+}
+
+/**
+ * The names of the faults to draw from; undefined if the test has made no choice.
+ *
+ * @throws TypeError for a fault that does not exist
+ */
+export function chosenFaults(functionName: string, choice: FaultChoice): readonly string[] | undefined {
+  for (const option of ['faults', 'withoutFaults'] as const) {
+    const names: unknown = choice[option] ?? [];
+    if (!Array.isArray(names))
+      throw new TypeError(`${option}: expected a list of names, such as ['crash'], found ${describe(names)}`);
+    for (const name of names) {
+      const problem = whyNotInjected(name);
+      if (problem === undefined) continue;
+      if (!Object.hasOwn(UNCHECKED_FAULTS, name)) throw new TypeError(`${option}: ${problem}`);
+      if (option === 'faults') warnOnce(`${functionName}: ${problem}`);
+    }
+  }
+  const { faults, withoutFaults } = choice;
+  if (faults === undefined && !withoutFaults?.length) return undefined;
+  return CHECKED_FAULTS.filter((name) => (faults?.includes(name) ?? true) && !withoutFaults?.includes(name));
+}
+
+/** Why no schedule has a fault of this name; undefined if schedules can have it. */
+export function whyNotInjected(name: unknown): string | undefined {
+  if (CHECKED_FAULTS.includes(name as string)) return undefined;
+  const reason = Object.entries(UNCHECKED_FAULTS).find(([unchecked]) => unchecked === name)?.[1];
+  if (reason !== undefined) return `the fault ${name} is ignored: ${reason}`;
+  const close = nearest(String(name), CHECKED_FAULTS);
+  const hint = close === undefined ? `expected one of ${CHECKED_FAULTS.join(', ')}` : `did you mean ${close}?`;
+  return `no fault ${describe(name)}; ${hint}`;
+}
