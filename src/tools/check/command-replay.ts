@@ -5,11 +5,16 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim replay FILE`: runs a counterexample again. */
 export const replayCommand = () =>
   newCommand('replay')
-    .description('Replays a counterexample of "etcdsim check" to reproduce its violation.')
+    .description('Replays a counterexample of "etcdsim check" or of a property test to reproduce its violation.')
     .argument('<file>', 'a counterexample (example: counterexamples/commits-older-terms.json)')
     .option(
       '--variant <file>',
       `runs the schedule on this variant instead of the recorded one, to try a fix (${PRIVILEGES_WARNING}; example: --variant ./mine.js)`,
+    )
+    .option(
+      '--invariant <file>',
+      'also checks this invariant plug-in, in place of a recorded one with the same name; a counterexample from a test needs it; can be repeated (example: --invariant ./order.js)',
+      (name, earlier: string[] | undefined) => [...(earlier ?? []), name],
     )
     .option(
       '--fixed',

@@ -38,11 +38,17 @@ export async function writeCounterexample(
   return { path: `${folder}/${name}.json`, diagram: `${folder}/${name}.svg` };
 }
 
+/** The plug-ins that the stored file does not name, so that the command to replay it has to. */
+interface NamedPlugIns {
+  readonly variantFile?: string | undefined;
+  readonly invariants?: readonly string[];
+}
+
 /** The counterexample as text for the terminal. The last line is the command that replays it. */
 export function counterexampleText(
   counterexample: Counterexample,
   { path, diagram }: CounterexamplePaths,
-  { raft, safetyOnly, waived = [] }: LibraryOptions = {},
+  { raft, safetyOnly, waived = [], variantFile, invariants = [] }: LibraryOptions & NamedPlugIns = {},
 ): string {
   const lines = counterexampleLines(counterexample);
   if (counterexample.violation.property === SAME_AS_LIBRARY) {
@@ -53,6 +59,8 @@ export function counterexampleText(
   }
   if (diagram !== undefined) lines.push(`diagram: ${diagram}`);
   const words = [path];
+  if (variantFile !== undefined) words.push('--variant', variantFile);
+  for (const file of invariants) words.push('--invariant', file);
   if (raft !== undefined) words.push('--raft', raft);
   if (safetyOnly) words.push('--safety-only');
   for (const property of waived) words.push('--waive', property);

@@ -1,0 +1,51 @@
+/* Finds the user's own invariants for `etcdsim replay`. A counterexample from a test names no files, so `--invariant` has to. */
+
+import { existsSync } from 'node:fs';
+import { builtInProperties } from '../../checking/properties.js';
+import { UsageError } from '../../cli/failure.js';
+import { printStderr } from '../../cli/output.js';
+import { loadPlugInsOfKind } from '../../cli/scenario-plug-ins.js';
+import { describePlugIns } from '../../run/plug-ins/index.js';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
+import type { Counterexample } from './index.js';
+
+/**
+ * Adds invariants to a counterexample's plug-ins. Each replaces a recorded one with the same name.
+ *
+ * @param path the counterexample's file, for error messages
+ * @throws UsageError if the violated property is the user's own, and no plug-in has it
+ */
+export async function withInvariants(
+  recorded: Counterexample,
+  path: string,
+  files: readonly string[],
+): Promise<Counterexample> {
+  const { plugIns: recordedFiles = [], violation } = recorded;
+  const isOwn = ![...builtInProperties(), SAME_AS_LIBRARY].includes(violation.property);
+  if (!isOwn && files.length === 0) return recorded;
+
+  // A recorded file that is gone may be the one that the user names at its new place.
+  const given = await describe(await loadPlugInsOfKind(files, 'invariant'));
+  const gone = recordedFiles.filter((file) => !existsSync(file));
+  const kept = (await describe(recordedFiles.filter((file) => !gone.includes(file)))).filter(
+    ({ kind, name }) => kind !== 'invariant' || !given.some((each) => each.name === name),
+  );
+  const plugIns = [...kept, ...given];
+
+  const names = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
+  if (isOwn && !names.includes(violation.property)) {
+    const found = gone.length > 0 ? `there is no file ${gone[0]}` : `got ${names.join(', ') || 'none'}`;
+    throw new UsageError(
+      `${path}: needs the invariant ${violation.property}, but ${found}`,
+      'add --invariant FILE, with a file that exports this invariant',
+    );
+  }
+  if (files.length === 0) return recorded;
+  for (const file of gone)
+    printStderr(`warning: the recorded plug-in ${file} is left out, since there is no such file`);
+  return { ...recorded, plugIns: plugIns.map(({ file }) => file) };
+}
+
+async function describe(files: readonly string[]): ReturnType<typeof describePlugIns> {
+  return files.length === 0 ? [] : describePlugIns(files);
+}
