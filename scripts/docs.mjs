@@ -43,7 +43,7 @@ import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
 import { importFormatsTable } from './docs/import-formats.mjs';
 import { intendedDifferencesTable } from './docs/intended-differences.mjs';
-import { invariantsTable, precautionsTable } from './docs/invariants.mjs';
+import { checkSettingsTable, invariantsTable, precautionsTable } from './docs/invariants.mjs';
 import { metricsTable } from './docs/metrics.mjs';
 import { observationsTable } from './docs/observations.mjs';
 import {
@@ -84,6 +84,7 @@ export const BLOCKS = {
   'invariants-table': invariantsTable,
   'intended-differences-table': intendedDifferencesTable,
   'precautions-table': precautionsTable,
+  'check-settings-table': checkSettingsTable,
   'check-power-table': checkPowerTable,
   'example-safety-test': exampleFile('safety.test.mjs'),
   'suite-table': suiteTable,

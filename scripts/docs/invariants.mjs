@@ -17,3 +17,23 @@ export async function precautionsTable() {
     Object.entries(PRECAUTIONS).map(([name, { measure, fault }]) => [`\`${name}\``, measure, fault]),
   );
 }
+
+/** The settings that a property test can fix, and the levels of the search that have them. */
+export async function checkSettingsTable() {
+  const built = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
+  const { CORE_SETTINGS, MEMBER_SETTINGS } = await built('tools/check/setting-names.js');
+  const { SETTINGS_OF_BOTH_LEVELS } = await built('search/core/random-cluster.js');
+  const levelsOf = (name) => {
+    if (SETTINGS_OF_BOTH_LEVELS.includes(name)) return 'both';
+    return [name in MEMBER_SETTINGS && 'members', name in CORE_SETTINGS && 'core'].filter(Boolean).join(', ');
+  };
+  return markdownTable(
+    ['setting', 'level', 'meaning', 'in a scenario'],
+    Object.entries({ ...MEMBER_SETTINGS, ...CORE_SETTINGS }).map(([name, { meaning, scenarioKey }]) => [
+      `\`${name}\``,
+      levelsOf(name),
+      meaning,
+      scenarioKey === undefined ? '' : `\`${scenarioKey}\``,
+    ]),
+  );
+}

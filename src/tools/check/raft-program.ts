@@ -107,7 +107,7 @@ class RaftProgram implements RaftLibrary {
     const line = Buffer.from(bytes).toString().trimEnd();
     const greeting = parseGreeting(line);
     if (typeof greeting === 'string')
-      throw this.failure(greeting, `${BUILD_HINT}, or docs/reference/raft-protocol.md for a program of your own`);
+      throw this.failure(greeting, `${BUILD_HINT}, which also has the protocol for a program of your own`);
     if (this.safetyOnly && greeting.protocol === COMPARING_PROTOCOL)
       throw this.failure('--safety-only needs a newer program: this one is from etcdsim 1.1.0, and can only compare');
     this.title = greeting.title;
