@@ -16,3 +16,14 @@ export function assertionText(error: unknown): string {
 export function isPassedAssertion(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !('then' in value) && '__flags' in value;
 }
+
+const ASSERTION_LIBRARY = /node_modules[\\/](@vitest|vitest|chai|@jest|expect|jest-[\w-]+|pretty-format)[\\/]/;
+
+/** Whether the running `callee` was called by an assertion library. These compare values with `instanceof Date`, which reads no clock. */
+export function isCalledByAssertionLibrary(callee: () => unknown): boolean {
+  const trace: { stack?: unknown } = {};
+  // Only V8 is sure to have this function, and tests do not run elsewhere.
+  Object(Error).captureStackTrace?.(trace, callee);
+  const caller = String(trace.stack).split('\n')[1] ?? '';
+  return ASSERTION_LIBRARY.test(caller);
+}

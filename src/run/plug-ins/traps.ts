@@ -4,6 +4,8 @@
  * - `restoreBuiltIns` detects and undoes changes of built-in objects, such as `Array.prototype`.
  */
 
+import { isCalledByAssertionLibrary } from './assertions.js';
+
 /** Thrown when a plug-in uses something that differs from run to run. */
 export class OutOfBounds extends Error {
   override readonly name = 'OutOfBounds';
@@ -37,7 +39,7 @@ function trapGlobal(key: string): void {
   if (current?.get !== undefined && current.get === traps.get(key)) return;
   let value: unknown = Reflect.get(globalThis, key);
   const get = (): unknown => {
-    refuseInPlugIn(key);
+    refuseInPlugIn(key, get);
     return value;
   };
   const set = (other: unknown): void => {
@@ -53,15 +55,24 @@ let trappedRandom: (() => number) | undefined;
 function trapRandom(): void {
   const { random } = Math;
   if (random === trappedRandom) return;
-  trappedRandom = () => {
-    refuseInPlugIn('Math.random');
+  const trap = (): number => {
+    refuseInPlugIn('Math.random', trap);
     return random();
   };
+  trappedRandom = trap;
   Math.random = trappedRandom;
 }
 
-function refuseInPlugIn(name: string): void {
-  if (plugInDepth > 0) throw new OutOfBounds(`${name}, which differs from run to run`);
+function refuseInPlugIn(name: string, trap: () => unknown): void {
+  if (plugInDepth === 0) return;
+  // Whatever formats a stack may use the trapped globals itself.
+  const depth = plugInDepth;
+  plugInDepth = 0;
+  try {
+    if (!isCalledByAssertionLibrary(trap)) throw new OutOfBounds(`${name}, which differs from run to run`);
+  } finally {
+    plugInDepth = depth;
+  }
 }
 
 /** Arms the traps until `leavePlugIn`. */
