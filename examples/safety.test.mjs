@@ -1,6 +1,7 @@
 import { checkSafety, variant } from 'etcdsim';
 import { expect, test } from 'vitest';
 
+/** @param {NonNullable<import('etcdsim').VariantDecisions['grantsVote']>} grantsVote */
 const votingIf = (grantsVote) =>
   variant({ name: 'mine', summary: 'another rule for votes', decisions: { grantsVote } });
 
