@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { checkedProperties } from '../../src/checking/properties.js';
+import { builtInProperties } from '../../src/checking/properties.js';
 
 test('check lists exactly the properties that its checkers can report', () => {
   const folders = [
@@ -18,5 +18,5 @@ test('check lists exactly the properties that its checkers can report', () => {
   const reported = [
     ...code.join('').matchAll(/(?:property: |const [A-Z_]+ = |(?:blame|report)\(\s*)'([A-Z][a-z ][^']+)'/g),
   ].map(([, name]) => name);
-  expect(new Set(Object.values(checkedProperties()).flat())).toEqual(new Set(reported));
+  expect(new Set(builtInProperties())).toEqual(new Set(reported));
 });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { RecordedOperation, WatchObservation } from '../../src/checking/index.js';
 import { ReplayedLog } from '../../src/checking/replay/replayed-log.js';
 import { judgeResponses } from '../../src/checking/replay/responses.js';
@@ -89,4 +89,60 @@ test('log replay reports a watch that omits previous values or is canceled needl
   expect(judge(3, { ...seen, events: [{ ...log.events[1]!, previous: undefined }] })).toEqual(['Watch Reliable']);
   const canceled = { kind: 'canceled', atUs: 50, compactRevision: 2 } as const;
   expect([judge(1, canceled), judge(2, canceled)]).toEqual([[], ['Watch Resumable']]);
+});
+
+describe('the report of a wrong response', () => {
+  const call = (request: Request, outcome: Outcome, invokedUs = 30, returnedUs = 50): RecordedOperation => ({
+    client: 'c1',
+    request,
+    invokedUs,
+    returnedUs,
+    outcome,
+  });
+  const written = (revision: number) => ({ kind: 'put', header: header(revision) }) as const;
+  const reportOf = (calls: readonly RecordedOperation[], of = log) => {
+    const { violation, expected, isRepeated } = judgeResponses(calls, of, {})[0]!;
+    return [violation.text.split(':')[0], expected, isRepeated];
+  };
+
+  test('expects nothing of a write that is in the log twice', () => {
+    const twice = logOf([
+      [35, first],
+      [40, first],
+    ]);
+    expect(reportOf([call(first, written(3))], twice)).toEqual(['this write is in the log 2 times', undefined, true]);
+  });
+
+  test('says what became of an acknowledged write', () => {
+    expect(reportOf([call(put('w'), written(3))])).toEqual([
+      'this write was acknowledged, but is not in the log',
+      undefined,
+      false,
+    ]);
+    expect(reportOf([call(second, written(3), 30, 35)])[0]).toBe(
+      'this write was acknowledged before any member had applied it',
+    );
+  });
+
+  test("demands the revision that an earlier call has shown, and not the read's own", () => {
+    const [, expected] = reportOf([call(second, written(3), 30, 45), call({ ...get, revision: 2 }, found, 46, 50)]);
+    expect(expected).toMatch(/must give revision 3 or later$/);
+  });
+
+  test('demands no revision that was written after the read began, if the earlier call was refused', () => {
+    const refusedEarly = logOf([
+      [10, first],
+      [20, leased],
+      [40, second],
+    ]);
+    const calls = [call(leased, ETCD_ERRORS.leaseNotFound, 15, 25), call(get, empty)];
+    expect(reportOf(calls, refusedEarly)[1]).toMatch(/must give revision 2 or later, where the store has a = "x"/);
+  });
+
+  test('compares an invented read with the revision that it claims, if that existed', () => {
+    expect(reportOf([call(get, { ...empty, header: header(2) })])[1]).toMatch(
+      /the store has a = "x" @2 at revision 2$/,
+    );
+    expect(reportOf([call(get, { ...found, header: header(9) })])[1]).toMatch(/no member was beyond revision 3/);
+  });
 });

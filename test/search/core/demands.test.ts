@@ -59,6 +59,22 @@ describe('the Read Quorum check', () => {
   });
 });
 
+it('Fresh Read Index catches a read index below the commit index, unless it is waived or the edition is older', () => {
+  const mutant = mutantNamed('read-index-of-last-ready');
+  // The followers commit m1's first entry while m1 waits for its disk, and so takes no Ready.
+  const script = new Script().step(1, 'campaign').receive(2, 'MsgVote', 1).step(1, 'stall-disk');
+  const { schedule } = script
+    .receive(1, 'MsgVoteResp', 2)
+    .exchange(1, 2, 3)
+    .step(1, 'read')
+    .step(1, 'resume')
+    .exchange(1, 2);
+  expect(runCoreSchedule(schedule, { mutant }).violation?.text).toMatch(/at index 1, but m1 had committed index 2/);
+  expect(runCoreSchedule(schedule).violation).toBeUndefined();
+  expect(runCoreSchedule(schedule, { mutant, waived: ['Fresh Read Index'] }).violation).toBeUndefined();
+  expect(runCoreSchedule({ ...schedule, edition: 5 }, { mutant }).violation).toBeUndefined();
+});
+
 describe('without further requests, a leader', () => {
   const DEMOTION = { member: 3, becomes: 'learner' } as const;
   const earlyRead = new Script().elect(1, 2).step(1, 'read').healed;

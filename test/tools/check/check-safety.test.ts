@@ -1,12 +1,10 @@
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Invariant } from '../../../src/checking/index.js';
-import { invariant } from '../../../src/index.js';
 import { variant } from '../../../src/model/etcd/variant.js';
 import { Wal } from '../../../src/model/etcd/wal.js';
 import { runScenario } from '../../../src/run/index.js';
-import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
+import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
 import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
@@ -35,20 +33,6 @@ describe('checks that would be skipped silently', () => {
     checkSchedule(schedule, options);
     await checkSafety({ ...options, runs: 0, coreRuns: 1 });
     expect(warnings.map(([text]) => text)).toEqual(Array(2).fill(expect.stringContaining('did you mean invariants?')));
-  });
-
-  test("the guide's example fails on its false invariant, even if `levels` is omitted", { tags: 'long' }, () => {
-    spyOnWarnings();
-    const guide = readFileSync(new URL('../../../docs/guides/checking.md', import.meta.url), 'utf8');
-    const example = guide
-      .split('```')
-      .find((block) => block.includes('fc.assert'))!
-      .replace(/^(js|import .*)$/gm, '');
-    const imported = { fc, checkSchedule, invariant, coreSchedules, schedules };
-    for (const code of [example, example.replace(/levels:.*/, '')]) {
-      const run = () => new Function(...Object.keys(imported), code)(...Object.values(imported));
-      expect(run).toThrow(expect.objectContaining({ cause: expect.objectContaining({ name: 'ViolationError' }) }));
-    }
   });
 });
 

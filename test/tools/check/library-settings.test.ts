@@ -1,0 +1,120 @@
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { checkSafety, checkSchedule, variant } from '../../../src/index.js';
+import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
+import { Script } from '../../search/core/script.js';
+
+let warnings: unknown[] = [];
+beforeEach(() => {
+  warnings = [];
+  vi.spyOn(process, 'emitWarning').mockImplementation((text) => void warnings.push(text));
+});
+afterEach(() => vi.restoreAllMocks());
+
+const sample = <Value>(arbitrary: fc.Arbitrary<Value>, numRuns = 10): Value[] =>
+  fc.sample(arbitrary, { seed: 1, numRuns });
+
+describe.each([
+  ['schedules', (options: object, count = 1) => sample(schedules(fc, options), count)],
+  ['coreSchedules', (options: object, count = 1) => sample(coreSchedules(fc, options), count)],
+])('%s', (name, draw) => {
+  test('draws the same clusters from flat and from nested settings', () => {
+    const flat = draw({ voters: 7, preVote: undefined }, 3);
+    expect(new Set(flat.map(({ settings }) => `${settings.voters} ${typeof settings.preVote}`))).toEqual(
+      new Set(['7 boolean']),
+    );
+    expect(draw({ settings: { voters: 7 } }, 3)).toEqual(flat);
+    expect(warnings).toEqual([]);
+  });
+
+  test.each([
+    [{ voter: 5 }, 'voters'],
+    [{ settings: { members: 5 } }, 'voters'],
+    [{ 'read-only-option': 'lease-based' }, 'leaseReads'],
+    [{ settings: { 'cluster.raft.pre-vote': true } }, 'preVote'],
+    [{ electionTimeout: '1s' }, 'electionTicks'],
+    [{ cluster: { raft: { 'check-quorum': true } } }, 'checkQuorum'],
+    [{ setings: { voters: 5 } }, 'settings'],
+  ])('ignores %j with a warning that suggests %s', (options, suggestion) => {
+    expect(draw(options)).toEqual(draw({}));
+    expect(warnings).toEqual([expect.stringMatching(`^${name} has no setting .*did you mean ${suggestion}\\?`)]);
+  });
+
+  test('warns of a setting that is given twice with different values', () => {
+    draw({ voters: 3, settings: { voters: 5 } });
+    expect(warnings).toEqual([expect.stringContaining('got voters both inside and outside')]);
+  });
+});
+
+test('the arbitraries warn of a setting of the other level, of an invalid value, and of an unknown action', () => {
+  schedules(fc, { asyncWrites: true, voters: 0, actions: ['crahs'] } as object);
+  coreSchedules(fc, { fsyncMs: 5, settings: { preVote: 'yes' } } as object);
+  expect(warnings).toEqual([
+    expect.stringContaining('"asyncWrites"; it exists only in coreSchedules'),
+    expect.stringContaining('ignores the setting voters: expected a whole number'),
+    expect.stringContaining('did you mean crash?'),
+    expect.stringContaining('"fsyncMs"; it exists only in schedules'),
+    expect.stringContaining('ignores the setting preVote: expected true or false'),
+  ]);
+});
+
+test('coreSchedules draws enough spares for the learners that are asked for', () => {
+  for (const { settings } of sample(coreSchedules(fc, { learners: 2 }), 5)) expect(settings.spares).toBe(2);
+});
+
+describe('a choice of faults', () => {
+  const kindsIn = (options: object) =>
+    new Set(
+      sample(schedules(fc, options), 20).flatMap(({ steps }) =>
+        steps.flatMap((step) => (step.kind === 'fault' ? step.action : [])),
+      ),
+    );
+
+  test('restricts the drawn schedules', () => {
+    expect(kindsIn({ faults: ['crash', 'pause'] })).toEqual(new Set(['crash', 'pause']));
+    expect(kindsIn({})).toContain('clock-drift');
+    expect(kindsIn({ withoutFaults: ['clock-drift'] })).not.toContain('clock-drift');
+  });
+
+  test('restricts checkSafety, which says that it has skipped the Raft core', { tags: 'long' }, async () => {
+    const { levels, leftOut } = await checkSafety({ faults: ['pause', 'overload'], runs: 2 });
+    expect(levels.members.faults.map(({ name }) => name)).toEqual(['pause']);
+    expect(leftOut).toEqual([expect.stringContaining('the Raft core')]);
+    expect(warnings).toEqual([expect.stringContaining('the fault overload is ignored')]);
+  });
+
+  test.each([
+    [{ faults: ['partiton'] }, /^faults: no fault .*did you mean partition\?/],
+    [{ withoutFaults: 'crash' }, /^withoutFaults: expected a list/],
+  ])('is rejected if it is %j', async (options, message) => {
+    await expect(checkSafety(options as object)).rejects.toThrow(message);
+  });
+});
+
+describe('waive', () => {
+  const anyVote = variant({ name: 'any-vote', summary: 'ignores the logs', decisions: { grantsVote: () => true } });
+  const { schedule } = new Script({ checkQuorum: false })
+    .step(1, 'campaign')
+    .exchange(1, 2)
+    .step(3, 'campaign')
+    .elect(3, 2);
+
+  test('turns a property off in checkSchedule, under either spelling', () => {
+    expect(() => checkSchedule(schedule, { variant: anyVote })).toThrow('Leader Completeness');
+    for (const name of ['leader-completeness', 'Leader Completeness'])
+      checkSchedule(schedule, { variant: anyVote, waive: [name] });
+  });
+
+  test('turns a property off in checkSafety, and is part of its report', async () => {
+    const { waived, neverJudged, levels } = await checkSafety({ waive: ['log-matching'], runs: 0, coreRuns: 3 });
+    expect(waived).toEqual(['Log Matching']);
+    expect(neverJudged).not.toContain('Log Matching');
+    expect(levels.core.occasions['Log Matching']).toBeUndefined();
+  });
+
+  test('rejects an unknown property with a suggestion', () => {
+    expect(() => checkSchedule(schedule, { waive: ['read-qorum'] })).toThrow(
+      new TypeError('waive read-qorum: no such property\nhint: did you mean read-quorum?'),
+    );
+  });
+});
