@@ -15,7 +15,14 @@
 import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
 import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.js';
 import type { ClientPublishers } from '../model/client/events.js';
-import { balancers, ClientProgram, type Endpoint, type PickerPolicy, RequestTrace } from '../model/client/index.js';
+import {
+  balancers,
+  type CallTracker,
+  ClientProgram,
+  type Endpoint,
+  type PickerPolicy,
+  RequestTrace,
+} from '../model/client/index.js';
 import { PolicyClock } from '../model/client/policy-clock.js';
 import {
   clusterVersionOf,
@@ -38,6 +45,8 @@ import { probePeers } from './scrapes/peer-probes.js';
 interface ClusterOptions {
   /** Where members and clients publish their events. Subscribe before the cluster is built. */
   readonly observations?: Observations;
+  /** Is told of each call of the clients. */
+  readonly calls?: CallTracker;
   /** Lets two clusters share one run; default: a new simulator with the seed. */
   readonly simulator?: Simulator;
   /** How a variant or a mutant changes the members' behaviour; default: they behave as etcd. */
@@ -106,7 +115,7 @@ export class Cluster {
     // 4. The clients.
     this.policyClock = new PolicyClock(simulator);
     this.endpoints = this.programHosts.map((_, i) => firstEndpoints(scenario, addresses, i));
-    const publish = clientPublishers(observations, simulator);
+    const publish = { ...clientPublishers(observations, simulator), calls: options.calls };
     this.newClientProgram = this.clientFactory(scenario, publish, options.policyNamed ?? policyNamed);
     this.newDirectProgram = (member) => this.makeDirectProgram(scenario, publish, member);
     this.programs = this.programHosts.map((_, i) => this.newClientProgram(i)) as [ClientProgram, ...ClientProgram[]];

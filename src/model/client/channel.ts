@@ -7,7 +7,7 @@
  */
 
 import { CLIENT_ERRORS, isMutation, type Outcome, type Request } from '../api/index.js';
-import type { RequestTrace } from './events.js';
+import type { CallRoute, RequestTrace } from './events.js';
 import type { ChannelControl, ChannelMemory, Picker, PickInfo } from './policy.js';
 import type { Subconnection } from './subconnection.js';
 import type { StreamHandlers } from './transport.js';
@@ -50,7 +50,9 @@ export interface ChannelCall {
    */
   readonly used?: string[];
   /** The channel notes here where it has sent the call. */
-  readonly route?: { sentTo: string | undefined } | undefined;
+  readonly route?: CallRoute | undefined;
+  /** Set for the extra copies of a hedged call, which are not listed among its attempts. */
+  readonly isHedge?: boolean;
 }
 
 export interface ChannelParts {
@@ -146,7 +148,7 @@ export class Channel {
 
   /** Sends a unary call over the subconnection that the picker chooses. */
   call(
-    { request, deadlineUs, trace, used, route }: ChannelCall,
+    { request, deadlineUs, trace, used, route, isHedge }: ChannelCall,
     done: (outcome: Outcome) => void,
     attempt: Attempt = { placed: undefined },
   ): Attempt {
@@ -162,6 +164,7 @@ export class Channel {
         const { subconnection } = placed;
         attempt.placed = placed;
         if (route !== undefined) route.sentTo = subconnection.endpoint;
+        if (!isHedge) route?.entry?.attempted(subconnection.endpoint);
         if (trace !== undefined) this.parts.requests?.sent(trace, subconnection.endpoint);
         // A proxy moves a read by failing it, so that the client retries. clientv3 does not retry a streamed range.
         const isMovable = this.parts.isProxy && request.kind === 'range' && !request.streamed;

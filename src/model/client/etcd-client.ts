@@ -16,7 +16,7 @@ import {
 } from '../api/index.js';
 import type { Attempt, ClientChannel } from './channel.js';
 import type { ClientConfig } from './config.js';
-import type { ClientPublishers } from './events.js';
+import type { CallRoute, ClientPublishers } from './events.js';
 import { HedgedCall, mayHedge } from './hedged-call.js';
 import { type KeepAliveHandlers, LeaseStream, type Renewal } from './lease-stream.js';
 import { CLIENT_3_4_23 } from './release.js';
@@ -37,8 +37,7 @@ interface Call {
   readonly trace: number | undefined;
   /** Result of the last attempt. */
   outcome: Outcome | undefined;
-  /** The member that it was last sent to. */
-  readonly route: { sentTo: string | undefined };
+  readonly route: CallRoute;
 }
 
 interface EtcdClientParts {
@@ -148,7 +147,7 @@ export class EtcdClient {
       isOver: false,
       attempt: undefined,
       outcome: undefined,
-      route: { sentTo: undefined },
+      route: { sentTo: undefined, entry: this.parts.publish.calls?.issued(this.name, request) },
       trace: this.parts.publish.requests?.issued(this.name, request),
     };
   }
@@ -168,12 +167,12 @@ export class EtcdClient {
           // An unanswered renewal is sent repeatedly. The repeats queue behind the first copy, so only that copy is traced.
           const traced = new WeakSet<Call>();
           opened((call) => {
-            const trace = traced.has(call) ? undefined : call.trace;
+            const isFirstCopy = !traced.has(call);
+            traced.add(call);
+            const trace = isFirstCopy ? call.trace : undefined;
             call.route.sentTo = subconnection.endpoint;
-            if (trace !== undefined) {
-              traced.add(call);
-              publish.requests!.sent(trace, call.route.sentTo);
-            }
+            if (isFirstCopy) call.route.entry?.attempted(call.route.sentTo);
+            if (trace !== undefined) publish.requests!.sent(trace, call.route.sentTo);
             subconnection.send({ kind: 'lease-send', id, request: call.request, trace });
           });
         });
@@ -234,13 +233,15 @@ export class EtcdClient {
     const { simulator, publish } = this.parts;
     if (call.timer !== NO_TIMER) simulator.cancel(call.timer);
     const { nowUs } = simulator;
-    const { request, invokedUs, trace } = call;
+    const { request, invokedUs, trace, route } = call;
+    route.entry?.answered(outcome);
+    route.entry = undefined;
     if (trace !== undefined) publish.requests!.ended(trace, outcome);
     publish.clients?.({
       kind: 'operation-ended',
       atUs: nowUs,
       operation: { client: this.name, request, invokedUs, returnedUs: nowUs, outcome },
-      sentTo: call.route.sentTo,
+      sentTo: route.sentTo,
     });
     call.done(outcome);
   }

@@ -28,6 +28,26 @@ export type ClientEvent = { readonly atUs: number } & (
 export interface ClientPublishers {
   readonly clients?: ((event: ClientEvent) => void) | undefined;
   readonly requests?: RequestTrace | undefined;
+  readonly calls?: CallTracker | undefined;
+}
+
+/** The run's list of requests. Unlike events, it costs no allocation per call. */
+export interface CallTracker {
+  /** A client begins a call. */
+  issued(client: string, request: Request): CallEntry;
+}
+
+/** One call in that list. It must not be used after `answered`. */
+export interface CallEntry {
+  /** The call has been sent to a member, for the first time or again. */
+  attempted(member: string): void;
+  answered(outcome: Outcome): void;
+}
+
+/** Where a call was last sent, and its entry in the run's list until it has ended. */
+export interface CallRoute {
+  sentTo: string | undefined;
+  entry: CallEntry | undefined;
 }
 
 /** Numbers the calls of a run and publishes their stages at the client. */

@@ -60,7 +60,7 @@ export class HedgedCall {
     const attempt: Attempt = { placed: undefined };
     // The channel may refuse the copy before `call` returns.
     this.inFlight.add(attempt);
-    const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used, route };
+    const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used, route, isHedge };
     channel.call(copy, (outcome) => this.ended(attempt, outcome, isHedge), attempt);
   };
 

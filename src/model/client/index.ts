@@ -3,7 +3,14 @@ export { Channel } from './channel.js';
 export { type ClientChanges, ClientProgram, type Endpoint } from './client-program.js';
 export type { BalancerConfig, ClientConfig, RetryConfig } from './config.js';
 export { EtcdClient } from './etcd-client.js';
-export { type ClientEvent, type ClientPublishers, type Operation, RequestTrace } from './events.js';
+export {
+  type CallEntry,
+  type CallTracker,
+  type ClientEvent,
+  type ClientPublishers,
+  type Operation,
+  RequestTrace,
+} from './events.js';
 export type { KeepAliveHandlers } from './lease-stream.js';
 export type {
   CallEnd,

@@ -89,12 +89,12 @@ export class LatencyRecord {
     { name, request, kind = KINDS.get(name)! }: NamedRequest,
     { done, timeoutUs }: { readonly done: (outcome: Outcome) => void; readonly timeoutUs: number | undefined },
   ): void {
-    client.request(request, this.begin({ name, kind, request }, done), timeoutUs);
+    client.request(request, this.begin({ name, kind }, done), timeoutUs);
   }
 
   /** Records the start of a request. @returns a callback that records its outcome, and then calls `done` */
   begin(
-    { name, kind, request }: { readonly name: RequestName; readonly kind: RequestKind; readonly request?: Request },
+    { name, kind }: { readonly name: RequestName; readonly kind: RequestKind },
     done: (outcome: Outcome) => void,
   ): (outcome: Outcome) => void {
     const { simulator, openRequests } = this.env;
@@ -102,7 +102,7 @@ export class LatencyRecord {
     const ticket = openRequests.sent(kind);
     this.awaitsSuccess = true;
     return (outcome) => {
-      openRequests.ended(ticket, outcome.kind !== 'error', request);
+      openRequests.ended(ticket, outcome.kind !== 'error');
       this.recordOutcome(name, invokedUs, outcome);
       done(outcome);
     };

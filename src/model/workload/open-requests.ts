@@ -4,7 +4,7 @@
  * ends.
  */
 
-import type { Request } from '../api/index.js';
+import type { ApiVerb } from './events.js';
 
 /** A class of requests with similar latency, and the metrics that count them once they have ended. */
 export interface RequestKind {
@@ -28,16 +28,25 @@ export interface RequestKind {
   readonly caller?: { readonly isUp: boolean };
 }
 
+/** What a call of the Kubernetes API asks for. */
+export interface ApiCallSubject {
+  readonly verb: ApiVerb;
+  readonly resource: string;
+}
+
 /**
  * Where a workload registers each of its requests, watches aside. The run derives the time series, the latency CDF and the
  * metric `wait` (latency including failed requests) from these calls, and counts the requests that never end.
  */
 export interface OpenRequests {
   /**
+   * Register a request to etcd immediately before passing it to the client: the next call that a client begins fills in this entry.
+   *
    * @param sinceUs when the request began; default: now
    * @returns the ticket for `ended`
    */
   sent(kind: RequestKind, sinceUs?: number): number;
-  /** @param request what was sent to etcd; needed for a read or a write */
-  ended(ticket: number, succeeded: boolean, request?: Request): void;
+  /** Like `sent`, for a call of the Kubernetes API. @param isAwaited false if nobody waits for it */
+  called(kind: RequestKind, call: ApiCallSubject, isAwaited: boolean): number;
+  ended(ticket: number, succeeded: boolean): void;
 }

@@ -27,6 +27,7 @@ import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identi
 import type { CacheKey } from '../cache/key.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
 import { withFaults } from '../judging/experiments/experiment-runner.js';
+import { RequestTracker } from '../measuring/request-tracker.js';
 import type { WarmUp } from '../measuring/warm-up.js';
 import { choicesWith, PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
 import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
@@ -56,7 +57,7 @@ export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape'
 }
 
 /**
- * Is called before a run begins, to subscribe to its events.
+ * Is called before a run begins, to subscribe to its events and requests.
  *
  * @returns a function that makes the result when the run has ended. If that function has a property `isOver`, the run calls
  * `isOver` from time to time, and ends as soon as it returns true.
@@ -64,6 +65,7 @@ export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape'
 export type Observer<Result> = (
   observations: Observations,
   scenario: ResolvedScenario,
+  requests: RequestTracker,
 ) => ((output: RunOutput) => Result) & Pick<RunOptions, 'isOver'>;
 
 /** What to observe in a run. */
@@ -106,8 +108,9 @@ export async function simulate<Result>(
 
     return withFreshPlugIns((options) => {
       const observations = new Observations();
-      const collect = observe(observations, scenario);
-      const output = runScenario(scenario, { ...options, observations, keeps, isOver: collect.isOver });
+      const requests = new RequestTracker();
+      const collect = observe(observations, scenario, requests);
+      const output = runScenario(scenario, { ...options, observations, requests, keeps, isOver: collect.isOver });
       return collect(output);
     });
   });

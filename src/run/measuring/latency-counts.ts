@@ -10,7 +10,6 @@
 
 import type { Request } from '../../model/api/index.js';
 import type { MeasuredRun, Meter } from './meters/meter.js';
-import type { EndListener } from './unanswered.js';
 
 /** How many requests took each time. Ascending. */
 export type Histogram = readonly (readonly [latencyMs: number, count: number])[];
@@ -35,11 +34,17 @@ class Tally {
 }
 
 export class LatencyCounter implements Meter {
-  private readonly run: Pick<MeasuredRun, 'cluster'>;
   private tallies = { read: new Tally(), write: new Tally() };
 
-  constructor(run: Pick<MeasuredRun, 'cluster'>) {
-    this.run = run;
+  constructor({ requests }: MeasuredRun) {
+    requests.onEnded.push(({ kind, request, sentUs, endedUs, hasSucceeded }) => {
+      const access = kind && request && kindOf(request);
+      if (access === undefined) return;
+      const tally = this.tallies[access];
+      const latencyMs = (endedUs - sentUs) / 1000;
+      tally.countByLatencyMs.set(latencyMs, (tally.countByLatencyMs.get(latencyMs) ?? 0) + 1);
+      if (!hasSucceeded) tally.failed++;
+    });
   }
 
   start(): void {
@@ -49,15 +54,6 @@ export class LatencyCounter implements Meter {
   restart(): void {
     this.tallies = { read: new Tally(), write: new Tally() };
   }
-
-  readonly requestEnded: EndListener = (_kind, sinceUs, hasSucceeded, request) => {
-    const access = request && kindOf(request);
-    if (access === undefined) return;
-    const tally = this.tallies[access];
-    const latencyMs = (this.run.cluster.simulator.nowUs - sinceUs) / 1000;
-    tally.countByLatencyMs.set(latencyMs, (tally.countByLatencyMs.get(latencyMs) ?? 0) + 1);
-    if (!hasSucceeded) tally.failed++;
-  };
 
   counts(): LatencyCounts {
     const { read, write } = this.tallies;

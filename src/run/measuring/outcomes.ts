@@ -19,7 +19,7 @@ import type { Series } from '../result.js';
 import type { MeasuredRun, Meter } from './meters/meter.js';
 import { parseMetric } from './metric-key.js';
 import { declarationOf } from './metrics.js';
-import type { EndListener, UnansweredRequest } from './unanswered.js';
+import type { TrackedRequest, UnansweredRequest } from './request-tracker.js';
 
 export interface Outcomes {
   readonly stepSec: number;
@@ -105,19 +105,19 @@ export class OutcomeMeter implements Meter {
   /** Undefined while the workload prepares itself. */
   private startUs: number | undefined = undefined;
 
-  constructor(run: Pick<MeasuredRun, 'cluster' | 'observations'>, maxKept = MAX_KEPT) {
+  constructor(run: Pick<MeasuredRun, 'cluster' | 'observations' | 'requests'>, maxKept = MAX_KEPT) {
     this.run = run;
     this.maxKept = maxKept;
     run.observations.subscribe('faults', (event) => this.moments.push(event));
+    run.requests.onEnded.push((request) => this.add(request));
   }
 
   start(): void {
     this.startUs = this.run.cluster.simulator.nowUs;
   }
 
-  readonly requestEnded: EndListener = (kind, sentUs, hasSucceeded, request) => {
-    if (this.startUs === undefined) return;
-    const endedUs = this.run.cluster.simulator.nowUs;
+  private add({ kind, request, sentUs, endedUs, hasSucceeded }: TrackedRequest): void {
+    if (kind === undefined || this.startUs === undefined) return;
     const timed = {
       counter: kind.counter,
       ownLatency: ownLatencyOf(kind, request),
@@ -130,7 +130,7 @@ export class OutcomeMeter implements Meter {
     if (this.succeeded.length <= this.maxKept) return;
     this.sampleWeight *= 2;
     this.succeeded = this.succeeded.filter((each) => this.isKept(each));
-  };
+  }
 
   /** To be called when the run has ended. */
   outcomes(unanswered: readonly UnansweredRequest[]): Outcomes {

@@ -11,7 +11,7 @@ import type { Program, Simulator } from '../../engine/index.js';
 import type { ClientChanges } from '../../model/client/client-program.js';
 import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
 import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
-import { kindOf } from '../measuring/unanswered.js';
+import { kindOf } from '../measuring/request-tracker.js';
 import {
   type ArgumentCheck,
   anything,
@@ -128,7 +128,7 @@ function withRequestTracking(client: EtcdClient, open: OpenRequests): EtcdClient
   const request: EtcdClient['request'] = (sent, done, timeoutUs) => {
     const ticket = open.sent({ ...PLUG_IN_REQUEST_KIND, name: kindOf(sent) });
     const ended: typeof done = (outcome) => {
-      open.ended(ticket, outcome.kind !== 'error', sent);
+      open.ended(ticket, outcome.kind !== 'error');
       done(outcome);
     };
     client.request(sent, ended, timeoutUs);

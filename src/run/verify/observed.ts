@@ -13,7 +13,7 @@ import { baselineOf, type DrillBaseline } from '../drills/baseline.js';
 import { type DrillImpact, FINAL_WINDOW_US, impactOf } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
 import { isOfFamily, parseMetric } from '../measuring/metric-key.js';
-import { isUnanswered } from '../measuring/unanswered.js';
+import { isUnanswered } from '../measuring/request-tracker.js';
 import { median, quantile } from '../sweep/statistics.js';
 
 /** A request as its caller has recorded it. */

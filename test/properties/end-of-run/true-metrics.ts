@@ -8,7 +8,7 @@ import { expect, vi } from 'vitest';
 import type { RequestKind } from '../../../src/model/workload/index.js';
 import { Pace, type Perform } from '../../../src/model/workload/mixed/pace.js';
 import type { CellResult } from '../../../src/run/index.js';
-import { RequestTracker } from '../../../src/run/measuring/unanswered.js';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
 import { type RunSoFar, runScenario } from '../../../src/run/run.js';
 import type { ResolvedScenario } from '../../../src/scenario/index.js';
 
@@ -28,25 +28,25 @@ function logRequests(): readonly LoggedRequest[] {
   const log: LoggedRequest[] = [];
   const byTicket = new Map<number, LoggedRequest>();
   let dueUs: number | undefined;
-  const { sent, ended } = RequestTracker.prototype;
+  const { sent, called, ended } = RequestTracker.prototype;
   const { start } = Pace.prototype;
 
-  vi.spyOn(RequestTracker.prototype, 'sent').mockImplementation(function (this: RequestTracker, kind, sinceUs) {
-    const ticket = sent.call(this, kind, sinceUs);
-    const sentUs = this['clock'].nowUs;
+  const add = ({ cluster }: RequestTracker, kind: RequestKind, ticket: number): number => {
+    const sentUs = cluster.simulator.nowUs;
     const request = { kind, sentUs, dueUs: dueUs ?? sentUs, endUs: Infinity, hasSucceeded: false };
     byTicket.set(ticket, request);
     if (kind.counter && !kind.isQueued) log.push(request);
     return ticket;
+  };
+  vi.spyOn(RequestTracker.prototype, 'sent').mockImplementation(function (this: RequestTracker, ...args) {
+    return add(this, args[0], sent.apply(this, args));
   });
-  vi.spyOn(RequestTracker.prototype, 'ended').mockImplementation(function (
-    this: RequestTracker,
-    ticket,
-    hasSucceeded,
-    request,
-  ) {
-    Object.assign(byTicket.get(ticket)!, { endUs: this['clock'].nowUs, hasSucceeded });
-    ended.call(this, ticket, hasSucceeded, request);
+  vi.spyOn(RequestTracker.prototype, 'called').mockImplementation(function (this: RequestTracker, ...args) {
+    return add(this, args[0], called.apply(this, args));
+  });
+  vi.spyOn(RequestTracker.prototype, 'ended').mockImplementation(function (this: RequestTracker, ticket, hasSucceeded) {
+    Object.assign(byTicket.get(ticket)!, { endUs: this.cluster.simulator.nowUs, hasSucceeded });
+    ended.call(this, ticket, hasSucceeded);
   });
   vi.spyOn(Pace.prototype, 'start').mockImplementation(function (this: Pace, arrivals) {
     const original = this['perform'];

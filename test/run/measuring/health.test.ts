@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
-import { Observations, parseScenario, runScenario } from '../../../src/index.js';
+import { Observations } from '../../../src/model/observations.js';
 import { health } from '../../../src/run/measuring/probes/health.js';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
+import { runScenario } from '../../../src/run/run.js';
+import { OPTIONS, resolved } from '../scenarios.js';
 
 test('a cluster counts as leaderless from the moment its leader crashes', () => {
-  const scenario = parseScenario(`
+  const scenario = resolved(`
 name: crash
 allow-quorum-loss: true
 cluster: { members: 1 }
@@ -12,8 +15,9 @@ faults: [{ at: 2s, action: crash, target: m1 }]
 stop: { after: 5s }
 `);
   const observations = new Observations();
-  const samplesOf = health(observations);
-  expect(samplesOf(runScenario(scenario, { observations }))).toMatchObject({
+  const requests = new RequestTracker();
+  const samplesOf = health(observations, requests);
+  expect(samplesOf(runScenario(scenario, { ...OPTIONS, observations, requests }))).toMatchObject({
     lost: [1],
     noQuorum: [0],
     leaderless: [3],

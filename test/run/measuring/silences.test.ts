@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { runScenario } from '../../../src/run/index.js';
 import { silences } from '../../../src/run/measuring/probes/silences.js';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
 /** The longest time for which the leader did not hear from a quorum, when `paused` followers are paused for 3 s. */
@@ -22,7 +23,7 @@ function quorumSilenceSec(members: number, paused: number): number {
     'allow-quorum-loss': true,
   };
   const observations = new Observations();
-  const collect = silences(observations);
+  const collect = silences(observations, new RequestTracker());
   const output = runScenario(resolved(JSON.stringify(document)), { ...OPTIONS, observations });
   return Math.round(collect(output)['quorum']![0]! / 1000);
 }

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { Observations } from '../../../src/model/observations.js';
+import type { Simulator } from '../../../src/engine/index.js';
 import { workload } from '../../../src/model/workload/workload.js';
 import { RequestLog } from '../../../src/run/drills/request-log.js';
 import { runScenario } from '../../../src/run/index.js';
 import { headlinesOf } from '../../../src/run/measuring/metrics.js';
-import { isUnanswered, RequestTracker } from '../../../src/run/measuring/unanswered.js';
+import { isUnanswered, RequestTracker } from '../../../src/run/measuring/request-tracker.js';
 import { choicesWith, description, PlugInUse, recognise } from '../../../src/run/plug-ins/index.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
@@ -27,7 +27,8 @@ test('an open request counts as unanswered once it has waited both 1 s and three
 
 test('unanswered requests are judged per request kind, and stopped callers are ignored', () => {
   const clock = { nowUs: 0 };
-  const tracker = new RequestTracker(clock);
+  const tracker = new RequestTracker();
+  tracker.cluster = { simulator: clock as Simulator, members: [] };
   const kind = (name: string, caller = { isUp: true }) =>
     ({ name, counter: 'unanswered', latencies: [], errors: [], caller }) as const;
   const list = tracker.sent(kind('list'));
@@ -114,10 +115,10 @@ stop: { after: 18s }`);
   });
 
   test("are counted identically by a run and by a drill's request log", () => {
-    const observations = new Observations();
-    const log = new RequestLog(observations, 'open-loop');
-    const { result, endUs } = runScenario(resolved(hanging(OPEN_LOOP)), { ...OPTIONS, observations });
-    const inDrill = log.requests(endUs).filter(({ outcome }) => outcome === 'unanswered');
+    const requests = new RequestTracker();
+    const log = new RequestLog(requests, 'open-loop');
+    const { result, startUs } = runScenario(resolved(hanging(OPEN_LOOP)), { ...OPTIONS, requests });
+    const inDrill = log.requests(startUs).filter(({ outcome }) => outcome === 'unanswered');
     expect(inDrill).toHaveLength(result.metrics['unanswered']!.value);
   });
 

@@ -12,6 +12,7 @@ import { chartOf } from '../../../src/report/figure.js';
 import { pageSheet } from '../../../src/report/plot-frame.js';
 import type { Cluster } from '../../../src/run/cluster.js';
 import { OutcomeMeter } from '../../../src/run/measuring/outcomes.js';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
 import { runScenario } from '../../../src/run/run.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
@@ -61,11 +62,15 @@ test('a sample of the successful requests gives the same failures, and about the
   });
   const [all, sample] = [undefined, 200].map((maxKept) => {
     const simulator = { nowUs: startUs };
-    const meter = new OutcomeMeter({ cluster: { simulator } as Cluster, observations: new Observations() }, maxKept);
+    const cluster = { simulator } as Cluster;
+    const requests = Object.assign(new RequestTracker(), { cluster });
+    const meter = new OutcomeMeter({ cluster, observations: new Observations(), requests }, maxKept);
     meter.start();
     for (const { request, outcome, invokedUs, returnedUs } of history) {
       simulator.nowUs = returnedUs;
-      meter.requestEnded(requestKind('put'), invokedUs, outcome.kind !== 'error', request);
+      const ticket = requests.sent(requestKind('put'), invokedUs);
+      requests.issued('client', request);
+      requests.ended(ticket, outcome.kind !== 'error');
     }
     return meter.outcomes([]).series;
   });

@@ -167,7 +167,7 @@ export class ApiClient {
     const call = new ApiCall(apiserver, startUs + timeoutUs);
     const handler = request(call);
     const id = record.sent(call, caller, this.parts.controller);
-    const ticket = apiserver.openRequests.sent(this.kindOf(call.verb));
+    const ticket = apiserver.openRequests.called(this.kindOf(call.verb), call, caller !== 'standby');
     let answer = this.parts.isRefused?.() ? UNREACHABLE : yield* this.attempt(call, handler);
     for (
       let retriesLeft = caller === 'probe' ? 0 : MAX_RETRIES;

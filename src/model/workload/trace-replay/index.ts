@@ -167,7 +167,7 @@ class Replay {
       const request = requestOf(recorded, (of) => this.modRevisions.get(of) ?? 0, `${key}#${recorded.index}`)!;
       const ticket = this.env.openRequests.sent(this.kindOf(recorded));
       outcome = yield* wait<Outcome>((done) => client.request(request, done));
-      this.env.openRequests.ended(ticket, outcome.kind !== 'error', request);
+      this.env.openRequests.ended(ticket, outcome.kind !== 'error');
       if (outcome.kind === 'txn' && outcome.succeeded) this.modRevisions.set(key, outcome.header.revision);
     }
     this.reportEnd(recorded, startUs, outcome);

@@ -6,30 +6,20 @@
  * - *routes*: the latencies of each kind of request, separately for requests sent to the leader and to a follower.
  */
 
-import { ByNumber } from '../../../engine/index.js';
-import type { Request, RequestEvent } from '../../../model/api/index.js';
+import type { Request } from '../../../model/api/index.js';
 import type { Member, RoleEvent } from '../../../model/etcd/index.js';
 import type { FaultEvent } from '../../../model/faults/index.js';
-import type { RequestKind } from '../../../model/workload/index.js';
-import { isUpkeep } from '../../drills/request-log.js';
 import { type Availability, Quorum } from '../../measuring/availability.js';
 import { exactValues, lowerBounds } from '../../measuring/bounds.js';
 import type { MeasuredRun, MeterResult } from '../../measuring/meters/meter.js';
 import { requestCount } from '../../measuring/meters/traffic.js';
 import { withoutSecondary } from '../../measuring/metrics.js';
 import { isLoadPart } from '../../measuring/not-injected.js';
+import type { TrackedRequest } from '../../measuring/request-tracker.js';
 import { Sample } from '../../measuring/sample.js';
 import type { RunResult } from '../../result.js';
 import { Slices } from './slices.js';
 import type { Minority, RunSummary, SummaryMoment } from './summary.js';
-
-/** A request to etcd that is in flight. */
-interface OpenRequest {
-  readonly kind: string;
-  readonly sentUs: number;
-  to: MemberLoad | undefined;
-  isThroughLeader: boolean;
-}
 
 /** Signs of overload at one member. */
 interface MemberLoad {
@@ -57,7 +47,8 @@ export class Summarizer {
    * of `RequestKind.counter`; despite their names, both hold requests of all outcomes.
    */
   private readonly slices = { unanswered: new Slices(), api_calls_unanswered: new Slices() };
-  private readonly open = new ByNumber<OpenRequest>();
+  /** The id of the first request since the workload began. */
+  private firstId = Number.POSITIVE_INFINITY;
   /** Latencies by kind: through a follower, and through the leader. */
   private readonly routes = new Map<string, readonly [Sample, Sample]>();
   private readonly errors = new Map<string, number>();
@@ -80,7 +71,12 @@ export class Summarizer {
     this.maxEvents = maxEvents;
     const { observations } = run;
     this.quorum = new Quorum(observations);
-    observations.subscribe('requests', this.onRequest);
+    run.requests.onIssued.push(({ id, sentUs }) => {
+      if (id < this.firstId) return;
+      this.stopIfOverBudget();
+      if (sentUs - this.cpuSampledUs >= SATURATED.us) this.sampleCpus(sentUs);
+    });
+    run.requests.onEnded.push(this.addToSlices, this.addToRoutes);
     observations.subscribe('roles', this.onRole);
     observations.subscribe('faults', this.onFault);
     observations.subscribe('workload', (event) => this.moments.push(event));
@@ -98,6 +94,7 @@ export class Summarizer {
   start(): void {
     const { cluster, scenario } = this.run;
     this.startUs = cluster.simulator.nowUs;
+    this.firstId = this.run.requests.nextId;
     this.cpuSampledUs = this.startUs;
     for (const [i, member] of cluster.members.entries()) {
       const cores = scenario.cluster.sharedCores ?? scenario.cluster.members[i]!.cores;
@@ -105,13 +102,6 @@ export class Summarizer {
       this.memberLoads.set(member.name, load);
     }
   }
-
-  /** A request of the workload has ended. */
-  readonly requestEnded = ({ counter }: RequestKind, sinceUs: number, hasSucceeded: boolean): void => {
-    const { nowUs } = this.run.cluster.simulator;
-    if (counter === undefined || nowUs < this.startUs) return;
-    this.slices[counter].add(sinceUs - this.startUs, nowUs - sinceUs, hasSucceeded ? 'succeeded' : 'failed');
-  };
 
   finish(result: RunResult, { unanswered, outages }: MeterResult, events: number): RunSummary {
     const { startUs } = this;
@@ -159,38 +149,25 @@ export class Summarizer {
     };
   }
 
-  private readonly onRequest = (event: RequestEvent): void => {
-    const atUs = event.atUs - this.startUs;
-    if (atUs < 0) return;
-    if (event.kind === 'request-issued') {
-      this.stopIfOverBudget();
-      if (event.atUs - this.cpuSampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
-      const kind = requestKindOf(event.request);
-      // No user waits for housekeeping requests, such as status polls and compactions.
-      if (isUpkeep(kind) || event.client.endsWith('/compactor')) return;
-      this.open.add(event.id, { kind, sentUs: atUs, to: undefined, isThroughLeader: false });
-    } else if (event.kind === 'request-sent') {
-      const open = this.open.get(event.id);
-      if (open === undefined) return;
-      open.to = this.memberLoads.get(event.to);
-      open.isThroughLeader = open.to?.member.role === 'leader';
-    } else if (event.kind === 'request-ended') {
-      const open = this.open.take(event.id);
-      if (open === undefined) return;
-      const { outcome } = event;
-      if (outcome.kind !== 'error') this.latenciesOf(open).add(atUs - open.sentUs);
-      else {
-        this.errors.set(outcome.text, (this.errors.get(outcome.text) ?? 0) + 1);
-        if (open.to !== undefined) open.to.failed++;
-      }
-    }
+  private readonly addToSlices = ({ kind, sentUs, endedUs, hasSucceeded }: TrackedRequest): void => {
+    if (kind?.counter === undefined || endedUs < this.startUs) return;
+    this.slices[kind.counter].add(sentUs - this.startUs, endedUs - sentUs, hasSucceeded ? 'succeeded' : 'failed');
   };
 
-  private latenciesOf({ kind, isThroughLeader }: OpenRequest): Sample {
-    const ways = this.routes.get(kind) ?? [new Sample(), new Sample()];
-    this.routes.set(kind, ways);
-    return ways[isThroughLeader ? 1 : 0];
-  }
+  private readonly addToRoutes = (ended: TrackedRequest): void => {
+    const { id, request, isAwaited, error } = ended;
+    if (request === undefined || !isAwaited || id < this.firstId) return;
+    const lastAttempt = ended.attemptCount === 0 ? undefined : ended.attempts[ended.attemptCount - 1];
+    if (error !== undefined) {
+      this.errors.set(error, (this.errors.get(error) ?? 0) + 1);
+      const load = lastAttempt && this.memberLoads.get(lastAttempt.member);
+      if (load !== undefined) load.failed++;
+      return;
+    }
+    const kind = requestKindOf(request);
+    if (!this.routes.has(kind)) this.routes.set(kind, [new Sample(), new Sample()]);
+    this.routes.get(kind)![lastAttempt?.isToLeader ? 1 : 0].add(ended.endedUs - ended.sentUs);
+  };
 
   private stopIfOverBudget(): void {
     if (this.startUs === Number.POSITIVE_INFINITY) return;

@@ -4,12 +4,10 @@
  * A status poll is no success, since it needs no quorum.
  */
 
-import type { Operation } from '../../../model/client/index.js';
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Stopwatch } from '../../../model/workload/stopwatch.js';
 import { Quorum } from '../availability.js';
-import { isStatusPoll } from '../status-polls.js';
-import type { EndListener } from '../unanswered.js';
+import type { TrackedRequest } from '../request-tracker.js';
 import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
 /** When the last fault was injected, and the highest term at that time. */
@@ -48,9 +46,7 @@ class Aftermath implements Meter {
       if (kind === 'fault-struck') this.onFault(atUs);
     });
     observations.subscribe('roles', (event) => this.onRoleEvent(event));
-    observations.subscribe('clients', (event) => {
-      if (event.kind === 'operation-ended') this.onOperationEnded(event.operation);
-    });
+    run.requests.onEnded.push((request) => this.onRequestEnded(request));
   }
 
   private onFault(nowUs: number): void {
@@ -74,17 +70,14 @@ class Aftermath implements Meter {
     if (this.isNewLeaderKnownToAll()) this.times.known.stop();
   }
 
-  private onOperationEnded({ invokedUs, request, outcome }: Operation): void {
-    const isAfterFault = this.injection !== undefined && invokedUs >= this.injection.timeUs;
-    if (isAfterFault && outcome.kind !== 'error' && !isStatusPoll(request.kind)) this.times.success.stop();
-  }
-
-  /** Counts the workload's requests to etcd that began after the fault. The counter `unanswered` marks every request to etcd. */
-  readonly requestEnded: EndListener = ({ counter, name }, sinceUs, hasSucceeded) => {
-    if (this.injection === undefined || sinceUs < this.injection.timeUs || counter !== 'unanswered') return;
+  private onRequestEnded({ kind, needsCluster, sentUs, hasSucceeded, error }: TrackedRequest): void {
+    if (this.injection === undefined || sentUs < this.injection.timeUs) return;
+    // Any client's success ends the time, but only the workload's requests to etcd are counted.
+    if (needsCluster && error === undefined) this.times.success.stop();
+    if (kind?.counter !== 'unanswered') return;
     if (!hasSucceeded) this.operations.failed++;
-    else if (!isStatusPoll(name)) this.operations.succeeded++;
-  };
+    else if (needsCluster) this.operations.succeeded++;
+  }
 
   /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */
   report({ record, unanswered, inFlight }: MeterResult): void {

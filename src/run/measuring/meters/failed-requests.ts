@@ -3,7 +3,7 @@
  * errors, a share does not grow with the rate of the workload or the length of the run.
  *
  * A request is *unanswered* if it has waited unusually long when the run ends. Other requests in flight have no outcome yet, and do not
- * count. This meter also records how long the successful requests took, which shows how much the failed ones change the metric `wait`.
+ * count. This meter also records the metric `wait`, with and without the failed requests.
  */
 
 import type { MeasuredRun, Meter } from './meter.js';
@@ -16,15 +16,15 @@ export function failedRequests(run: MeasuredRun): Meter {
     hasBegun = true;
     failed = 0;
   };
+  run.requests.onEnded.push(({ kind, sentUs, endedUs, hasSucceeded }) => {
+    // The counter `unanswered` marks every request to etcd, as opposed to Kubernetes API calls.
+    if (!hasBegun || kind?.counter !== 'unanswered') return;
+    measurements.observeWait(kind, endedUs - sentUs, hasSucceeded);
+    if (!hasSucceeded) failed++;
+  });
   return {
     start: begin,
     restart: begin,
-    requestEnded({ counter }, sinceUs, hasSucceeded) {
-      // The counter `unanswered` marks every request to etcd, as opposed to Kubernetes API calls.
-      if (!hasBegun || counter !== 'unanswered') return;
-      measurements.observeOutcome(hasSucceeded, run.cluster.simulator.nowUs - sinceUs);
-      if (!hasSucceeded) failed++;
-    },
     report({ record }) {
       const count = (metric: string): number => measurements.reportedValue(metric) ?? 0;
       const recordShare = (metric: string, counts: Record<'failed' | 'ended' | 'unanswered', number>): void => {

@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
 import type { Member } from '../../../model/etcd/index.js';
-import { STATUS_POLL } from '../status-polls.js';
+import { STATUS_POLL } from '../request-tracker.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
 const INTERVAL_US = 1_000_000;

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import type { Member } from '../../../model/etcd/index.js';
 import type { MemberSummary } from '../../result.js';
-import { isStatusPoll } from '../status-polls.js';
+import { STATUS_POLL } from '../request-tracker.js';
 import { sinceStart } from './meter.js';
 
 type Totals = Omit<MemberSummary, 'name' | 'role'>;
@@ -26,7 +26,7 @@ export const traffic = sinceStart(
 
 /** Calls that users sent: all except the polls for status, which balancers send. */
 export function requestCount(requests: Readonly<Record<string, number>>): number {
-  return Object.entries(requests).reduce((sum, [kind, count]) => (isStatusPoll(kind) ? sum : sum + count), 0);
+  return Object.entries(requests).reduce((sum, [kind, count]) => (kind === STATUS_POLL ? sum : sum + count), 0);
 }
 
 function difference(now: Totals, before: Totals): Totals {

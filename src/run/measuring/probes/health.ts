@@ -1,5 +1,4 @@
 import { median } from '../../sweep/statistics.js';
-import { isStatusPoll } from '../status-polls.js';
 import type { Probe } from './probe.js';
 
 const LONG_WAIT_US = 1_000_000;
@@ -18,7 +17,7 @@ const MIN_PER_QUARTER = 20;
  * - `waiting`: how many requests had been in flight for a second or more at the end.
  * - `quarters`: the median latency in each quarter of the run, in ms; empty if there are too few requests.
  */
-export const health: Probe = (observations) => {
+export const health: Probe = (observations, requests) => {
   // Track the leadership.
   const losses: { readonly atUs: number; readonly hadQuorum: boolean }[] = [];
   const leaderlessSpans = [{ fromUs: 0, toUs: Number.POSITIVE_INFINITY }];
@@ -41,17 +40,10 @@ export const health: Probe = (observations) => {
     }
   });
 
-  // Track the requests, except status polls.
+  // Keep the requests that have ended.
   const ended: { readonly sentUs: number; readonly atUs: number; readonly error: string | undefined }[] = [];
-  /** When the open requests were sent, by their ids. */
-  const open = new Map<number, number>();
-  observations.subscribe('requests', (event) => {
-    const { id, atUs } = event;
-    if (event.kind === 'request-issued' && !isStatusPoll(event.request.kind)) open.set(id, atUs);
-    const sentUs = event.kind === 'request-ended' ? open.get(id) : undefined;
-    if (event.kind !== 'request-ended' || sentUs === undefined) return;
-    open.delete(id);
-    ended.push({ sentUs, atUs, error: event.outcome.kind === 'error' ? event.outcome.text : undefined });
+  requests.onEnded.push((each) => {
+    if (each.needsCluster) ended.push({ sentUs: each.sentUs, atUs: each.endedUs, error: each.error });
   });
 
   // Summarize, once the run has ended.
@@ -66,7 +58,7 @@ export const health: Probe = (observations) => {
       else quarters[Math.ceil((4 * (atUs - startUs)) / (endUs - startUs)) - 1]!.push((atUs - sentUs) / 1000);
     }
     const halfUs = (startUs + endUs) / 2;
-    const openSinceUs = [...open.values()];
+    const openSinceUs = requests.open().flatMap(({ needsCluster, sentUs }) => (needsCluster ? sentUs : []));
     const sentLate = [...ended.map(({ sentUs }) => sentUs), ...openSinceUs].filter((us) => us > halfUs).length;
     return {
       sentLate: [sentLate],

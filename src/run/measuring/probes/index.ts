@@ -54,8 +54,8 @@ export function metricsCollector(
     // Part of the cache key.
     about: ['figures', probe, keepsLatencies, keepsOutcomes],
     keeps: { latencies: keepsLatencies, outcomes: keepsOutcomes },
-    observe(observations) {
-      const observed = probe && probes[probe](observations);
+    observe(observations, _scenario, requests) {
+      const observed = probe && probes[probe](observations, requests);
       const roles: RoleEvent[] = [];
       observations.subscribe('roles', (event) => roles.push(event));
       return (output) => ({

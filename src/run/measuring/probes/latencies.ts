@@ -7,13 +7,11 @@ import type { Probe } from './probe.js';
  * A failed request counts with the time until its caller got the error. Otherwise a cluster that loses its slowest requests would
  * seem fast.
  */
-export const latencies: Probe = (observations) => {
+export const latencies: Probe = (_observations, requests) => {
   const ended: { readonly kind: 'write' | 'read'; readonly invokedUs: number; readonly ms: number }[] = [];
-  observations.subscribe('clients', (event) => {
-    if (event.kind !== 'operation-ended') return;
-    const { request, invokedUs, returnedUs } = event.operation;
-    const kind = kindOf(request);
-    if (kind !== undefined) ended.push({ kind, invokedUs, ms: (returnedUs - invokedUs) / 1000 });
+  requests.onEnded.push(({ request, sentUs, endedUs }) => {
+    const kind = request && kindOf(request);
+    if (kind !== undefined) ended.push({ kind, invokedUs: sentUs, ms: (endedUs - sentUs) / 1000 });
   });
   return ({ startUs }) => {
     const of = (wanted: string): readonly number[] =>

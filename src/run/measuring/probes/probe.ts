@@ -1,5 +1,6 @@
 import type { Observations } from '../../../model/observations.js';
 import type { RunOutput } from '../../run.js';
+import type { RequestTracker } from '../request-tracker.js';
 
 /** Values by name, in the order in which they were observed. Plain data, which is sent between threads. */
 export type ProbeSamples = Readonly<Record<string, readonly number[]>>;
@@ -8,4 +9,7 @@ export type ProbeSamples = Readonly<Record<string, readonly number[]>>;
  * Collects samples that a run's metrics do not contain, such as the latency of every request. A probe is called before the run,
  * and subscribes to its events. The function that it returns is called after the run, and gives the samples.
  */
-export type Probe = (observations: Observations) => (run: Pick<RunOutput, 'startUs' | 'endUs'>) => ProbeSamples;
+export type Probe = (
+  observations: Observations,
+  requests: RequestTracker,
+) => (run: Pick<RunOutput, 'startUs' | 'endUs'>) => ProbeSamples;

@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { Observations } from '../../../../src/model/observations.js';
 import { latencyQuantilesOf } from '../../../../src/run/drills/baseline.js';
 import { RequestLog, type SeenRequest } from '../../../../src/run/drills/request-log.js';
 import { runScenario } from '../../../../src/run/index.js';
+import { RequestTracker } from '../../../../src/run/measuring/request-tracker.js';
 import { OPTIONS, resolved } from '../../../run/scenarios.js';
 
 const CLUSTER = `
@@ -14,10 +14,10 @@ stop: { after: 34s }
 `;
 
 function run(set: Record<string, string>, replication = 0) {
-  const observations = new Observations();
-  const log = new RequestLog(observations, 'kubernetes');
-  const { result, startUs, endUs } = runScenario(resolved(CLUSTER, set), { ...OPTIONS, replication, observations });
-  const calls = log.requests(endUs);
+  const requests = new RequestTracker();
+  const log = new RequestLog(requests, 'kubernetes');
+  const { result, startUs } = runScenario(resolved(CLUSTER, set), { ...OPTIONS, replication, requests });
+  const calls = log.requests(0);
   const sentIn = (fromSec: number, toSec: number): readonly SeenRequest[] =>
     calls.filter(({ sentUs }) => sentUs >= startUs + 1e6 * fromSec && sentUs < startUs + 1e6 * toSec);
   return { sentIn, metrics: result.metrics, leadInSec: (startUs - calls[0]!.sentUs) / 1e6 };

@@ -1,0 +1,226 @@
+/*
+ * Tracks each request of a run once: what kind it is, whether anybody waits for it, when it was sent and ended, and how. The metrics,
+ * the verdict, drills, `recovery`, `no_writes` and the health probe all read these entries.
+ *
+ * The workload registers the requests that its metrics count (model/workload/open-requests.ts). The etcd clients add what became of
+ * each call, and register the other calls themselves, such as a compactor's.
+ *
+ * A request that is open at the end is *unanswered* if it has waited for at least 1 s, and at least three times the median latency of
+ * its kind. An operation that is still queued in the client must have waited for ten medians.
+ */
+
+import type { Outcome, Request } from '../../model/api/index.js';
+import type { CallEntry, CallTracker } from '../../model/client/index.js';
+import type { ApiCallSubject, OpenRequests, RequestKind } from '../../model/workload/index.js';
+import type { Cluster } from '../cluster.js';
+import { Sample } from './sample.js';
+import type { SeenRequest } from './usual-latency.js';
+
+const MIN_WAIT_US = 1_000_000;
+const TIMES_THE_MEDIAN = 3;
+/** Even in a stable queue, an operation often waits for several others ahead of it. */
+const QUEUED_TIMES_THE_MEDIAN = 10;
+
+/**
+ * Whether a request that is still open at the end of a run counts as unanswered. Any other is merely in flight.
+ *
+ * @param medianUs of the successful requests of its kind; undefined if there are none
+ */
+export function isUnanswered(waitedUs: number, medianUs: number | undefined, isQueued = false): boolean {
+  return waitedUs >= Math.max(MIN_WAIT_US, (isQueued ? QUEUED_TIMES_THE_MEDIAN : TIMES_THE_MEDIAN) * (medianUs ?? 0));
+}
+
+/** Classifies a request by its content alone, such as `put`, `range` or `serializable list`. */
+export function kindOf(request: Request): string {
+  if (request.kind !== 'range') return request.kind;
+  if (request.rangeEnd === undefined) return request.serializable ? 'serializable range' : 'range';
+  return request.serializable ? 'serializable list' : 'list';
+}
+
+export function isWrite({ kind }: Request): boolean {
+  return kind === 'put' || kind === 'txn' || kind === 'delete-range';
+}
+
+/** The kind of the polls that balancers and API servers send. A member answers them even without a quorum. */
+export const STATUS_POLL = 'status';
+
+/** Whether requests of this kind are housekeeping, such as status polls. They never hold up a caller's next write. */
+export function isUpkeep(kind: string): boolean {
+  return kind === STATUS_POLL || kind === 'move-leader' || kind === 'lease-keep-alive' || kind === 'compact';
+}
+
+/** A request to etcd, a Kubernetes API call, or work that consists of such requests. It is reused once it has ended: keep only copies. */
+export class TrackedRequest implements CallEntry {
+  /** Counts the requests of the run, from 0. */
+  id = 0;
+  /** The metrics that count it; undefined if it is not the workload's. */
+  kind: RequestKind | undefined = undefined;
+  /** Set for a request to etcd. */
+  request: Request | undefined = undefined;
+  /** Set for an API call. */
+  apiCall: ApiCallSubject | undefined = undefined;
+  /** Nobody waits for housekeeping, for an API server's compactor, or for the lease polls of a standby controller. */
+  isAwaited = false;
+  isWrite = false;
+  sentUs = 0;
+  /** Infinite while it is open. */
+  endedUs = 0;
+  hasSucceeded = false;
+  /** The error that the etcd client returned. A workload may expect an error, and count the request as a success. */
+  error: string | undefined = undefined;
+  /** When and to which member each attempt was sent. Only the first `attemptCount` elements belong to this request. */
+  readonly attempts: { atUs: number; member: string; isToLeader: boolean }[] = [];
+  attemptCount = 0;
+  readonly ticket: number;
+  private readonly tracker: RequestTracker;
+
+  constructor(tracker: RequestTracker, ticket: number) {
+    this.tracker = tracker;
+    this.ticket = ticket;
+  }
+
+  /** Whether it is a request to etcd other than a status poll. Its outcome then shows whether the cluster works, whoever sent it. */
+  get needsCluster(): boolean {
+    return this.request !== undefined && this.request.kind !== STATUS_POLL;
+  }
+
+  attempted(member: string): void {
+    const { simulator, members } = this.tracker.cluster;
+    this.attempts[this.attemptCount] ??= { atUs: 0, member, isToLeader: false };
+    const attempt = this.attempts[this.attemptCount++]!;
+    attempt.atUs = simulator.nowUs;
+    attempt.member = member;
+    attempt.isToLeader = false;
+    for (const each of members) if (each.name === member) attempt.isToLeader = each.role === 'leader';
+  }
+
+  answered(outcome: Outcome): void {
+    if (outcome.kind === 'error') this.error = outcome.text;
+    if (this.kind === undefined) this.tracker.close(this, outcome.kind !== 'error');
+  }
+
+  /** A copy of a request to etcd or of an API call, as its caller has seen it so far. */
+  seen(): SeenRequest {
+    const { request, apiCall, isWrite, sentUs, endedUs } = this;
+    const kind = request === undefined ? `${apiCall!.verb} ${apiCall!.resource}` : kindOf(request);
+    const { nowUs } = this.tracker.cluster.simulator;
+    if (endedUs > nowUs) return { kind, isWrite, sentUs, endedUs: nowUs, outcome: 'unanswered' };
+    return { kind, isWrite, sentUs, endedUs, outcome: this.hasSucceeded && !this.error ? 'succeeded' : 'failed' };
+  }
+}
+
+/** A request of the workload that is open. */
+export interface UnansweredRequest {
+  readonly kind: RequestKind;
+  readonly sinceUs: number;
+  readonly waitedUs: number;
+}
+
+export type RequestListener = (request: TrackedRequest) => void;
+
+/** Entries that are reused, so that requests allocate nothing. A *ticket* is an index into `entries`. */
+interface Pool {
+  readonly entries: TrackedRequest[];
+  readonly freeTickets: number[];
+}
+
+/** The requests of one run. Subscribe before the run begins. */
+export class RequestTracker implements OpenRequests, CallTracker {
+  /** The run sets this as soon as it has built the cluster. */
+  cluster: Pick<Cluster, 'simulator' | 'members'> = undefined as never;
+  /** The id of the next request. */
+  nextId = 0;
+  /** How many of the workload's requests to etcd have succeeded or failed. */
+  endedCount = 0;
+  /** Are called when a client begins a request to etcd, and when any request has ended. */
+  readonly onIssued: RequestListener[] = [];
+  readonly onEnded: RequestListener[] = [];
+  private readonly ofWorkload: Pool = { entries: [], freeTickets: [] };
+  private readonly ofOthers: Pool = { entries: [], freeTickets: [] };
+  /** The request that the workload has just registered, and is about to pass to its etcd client. */
+  private unissued: TrackedRequest | undefined = undefined;
+  /** Durations of the workload's successful requests by the name of their kind, µs. */
+  private readonly durations = new Map<string, Sample>();
+
+  sent(kind: RequestKind, sinceUs?: number): number {
+    const entry = this.newEntry(kind, sinceUs);
+    if (kind.counter === 'unanswered' && !kind.isQueued) this.unissued = entry;
+    return entry.ticket;
+  }
+
+  called(kind: RequestKind, call: ApiCallSubject, isAwaited: boolean): number {
+    const entry = this.newEntry(kind);
+    entry.apiCall = call;
+    entry.isWrite = call.verb !== 'get' && call.verb !== 'list';
+    entry.isAwaited = isAwaited;
+    return entry.ticket;
+  }
+
+  issued(client: string, request: Request): CallEntry {
+    const entry = this.unissued ?? this.newEntry(undefined);
+    this.unissued = undefined;
+    entry.request = request;
+    entry.isWrite = isWrite(request);
+    entry.isAwaited = !isUpkeep(request.kind) && !client.endsWith('/compactor');
+    for (const listener of this.onIssued) listener(entry);
+    return entry;
+  }
+
+  ended(ticket: number, succeeded: boolean): void {
+    const entry = this.ofWorkload.entries[ticket]!;
+    const { name, counter } = entry.kind!;
+    this.close(entry, succeeded);
+    if (counter === 'unanswered') this.endedCount++;
+    if (!succeeded) return;
+    if (!this.durations.has(name)) this.durations.set(name, new Sample());
+    this.durations.get(name)!.add(entry.endedUs - entry.sentUs);
+  }
+
+  close(entry: TrackedRequest, succeeded: boolean): void {
+    entry.endedUs = this.cluster.simulator.nowUs;
+    entry.hasSucceeded = succeeded;
+    for (const listener of this.onEnded) listener(entry);
+    (entry.kind === undefined ? this.ofOthers : this.ofWorkload).freeTickets.push(entry.ticket);
+  }
+
+  /** Forgets the requests that have ended. Those in flight stay open. */
+  restart(): void {
+    this.endedCount = 0;
+    this.durations.clear();
+  }
+
+  /** All open requests, in the order in which they began. */
+  open(): readonly TrackedRequest[] {
+    return [...this.ofWorkload.entries, ...this.ofOthers.entries].filter(isOpen).sort((a, b) => a.id - b.id);
+  }
+
+  /** The workload's open requests, except those whose caller has stopped. */
+  inFlight(): readonly UnansweredRequest[] {
+    const { nowUs } = this.cluster.simulator;
+    const awaited = this.ofWorkload.entries.filter((entry) => isOpen(entry) && entry.kind!.caller?.isUp !== false);
+    return awaited.map(({ kind, sentUs }) => ({ kind: kind!, sinceUs: sentUs, waitedUs: nowUs - sentUs }));
+  }
+
+  unanswered(): readonly UnansweredRequest[] {
+    const medians = new Map([...this.durations].map(([name, sample]) => [name, sample.quantile(0.5)]));
+    return this.inFlight().filter(
+      ({ kind, waitedUs }) => kind.isAbandoned || isUnanswered(waitedUs, medians.get(kind.name), kind.isQueued),
+    );
+  }
+
+  private newEntry(kind: RequestKind | undefined, sinceUs = this.cluster.simulator.nowUs): TrackedRequest {
+    const { entries, freeTickets } = kind === undefined ? this.ofOthers : this.ofWorkload;
+    const ticket = freeTickets.pop() ?? entries.length;
+    entries[ticket] ??= new TrackedRequest(this, ticket);
+    const entry = entries[ticket];
+    entry.id = this.nextId++;
+    entry.kind = kind;
+    entry.request = entry.apiCall = entry.error = undefined;
+    entry.sentUs = sinceUs;
+    entry.endedUs = Number.POSITIVE_INFINITY;
+    entry.attemptCount = 0;
+    return entry;
+  }
+}
+
+const isOpen = ({ endedUs }: TrackedRequest): boolean => endedUs === Number.POSITIVE_INFINITY;
