@@ -21,6 +21,8 @@ export interface NamedRequest {
   readonly request: Request;
   /** Default: `requestKind(name)`. */
   readonly kind?: RequestKind;
+  /** When it was due, if it has waited in a queue. The latencies here do not include that wait. */
+  readonly dueUs?: number | undefined;
 }
 
 /**
@@ -86,20 +88,20 @@ export class LatencyRecord {
    */
   send(
     client: EtcdClient,
-    { name, request, kind = KINDS.get(name)! }: NamedRequest,
+    { name, request, kind = KINDS.get(name)!, dueUs }: NamedRequest,
     { done, timeoutUs }: { readonly done: (outcome: Outcome) => void; readonly timeoutUs: number | undefined },
   ): void {
-    client.request(request, this.begin({ name, kind }, done), timeoutUs);
+    client.request(request, this.begin({ name, kind, dueUs }, done), timeoutUs);
   }
 
   /** Records the start of a request. @returns a callback that records its outcome, and then calls `done` */
   begin(
-    { name, kind }: { readonly name: RequestName; readonly kind: RequestKind },
+    { name, kind, dueUs }: Omit<NamedRequest, 'request'> & { readonly kind: RequestKind },
     done: (outcome: Outcome) => void,
   ): (outcome: Outcome) => void {
     const { simulator, openRequests } = this.env;
     const invokedUs = simulator.nowUs;
-    const ticket = openRequests.sent(kind);
+    const ticket = openRequests.sent(kind, dueUs);
     this.awaitsSuccess = true;
     return (outcome) => {
       openRequests.ended(ticket, outcome.kind !== 'error');

@@ -28,6 +28,12 @@ export interface RequestKind {
   readonly caller?: { readonly isUp: boolean };
 }
 
+/** An operation that is due, but has not been sent. */
+export interface QueuedOperation {
+  readonly kind: RequestKind;
+  readonly sinceUs: number;
+}
+
 /** What a call of the Kubernetes API asks for. */
 export interface ApiCallSubject {
   readonly verb: ApiVerb;
@@ -42,11 +48,13 @@ export interface OpenRequests {
   /**
    * Register a request to etcd immediately before passing it to the client: the next call that a client begins fills in this entry.
    *
-   * @param sinceUs when the request began; default: now
+   * @param sinceUs when the request was due, or when work that consists of other requests began; default: now
    * @returns the ticket for `ended`
    */
   sent(kind: RequestKind, sinceUs?: number): number;
   /** Like `sent`, for a call of the Kubernetes API. @param isAwaited false if nobody waits for it */
   called(kind: RequestKind, call: ApiCallSubject, isAwaited: boolean): number;
   ended(ticket: number, succeeded: boolean): void;
+  /** Registers a queue in the client. `queued` gives the operations that wait in it at the time of the call. */
+  addQueue(queued: () => readonly QueuedOperation[]): void;
 }

@@ -7,7 +7,7 @@
 import { groupBy } from '../../engine/index.js';
 import { meanLatencyMs, type RequestGroup } from '../judging/lasting-change.js';
 import { Sample } from '../measuring/sample.js';
-import { LatencySampler, type UsualLatency } from '../measuring/usual-latency.js';
+import { dueUsOf, LatencySampler, type UsualLatency } from '../measuring/usual-latency.js';
 import type { RunResult } from '../result.js';
 import type { SeenRequest } from './request-log.js';
 
@@ -31,9 +31,12 @@ export interface DrillBaseline {
   readonly projections?: RunResult['metrics'];
 }
 
+/** A request's latency, including its time in the client's queue. */
+export const waitUsOf = (request: SeenRequest): number => request.endedUs - dueUsOf(request);
+
 /** A request's latency as a multiple of its kind's limit: above 1, it is slow. 0 if the baseline has no such request. */
-export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: DrillBaseline): number {
-  return (endedUs - sentUs) / (limitsUs[kind] ?? Number.POSITIVE_INFINITY);
+export function slowness(request: SeenRequest, { limitsUs }: DrillBaseline): number {
+  return waitUsOf(request) / (limitsUs[request.kind] ?? Number.POSITIVE_INFINITY);
 }
 
 /** Whether a request failed, got no response, or was slow. */
@@ -64,8 +67,8 @@ export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
 }
 
 /** A request as a group of one, for functions that take aggregated requests. */
-export function asGroup({ sentUs, endedUs, outcome }: SeenRequest): RequestGroup {
-  return { sentUs, count: 1, waitUs: endedUs - sentUs, hasFailure: outcome !== 'succeeded' };
+export function asGroup(request: SeenRequest): RequestGroup {
+  return { sentUs: dueUsOf(request), count: 1, waitUs: waitUsOf(request), hasFailure: request.outcome !== 'succeeded' };
 }
 
 /** The latency above which a request of this kind is slow: 1.5 times p99, plus 1 ms. */
@@ -82,6 +85,6 @@ export function latencyQuantilesOf(requests: readonly SeenRequest[]): LatencyQua
 
 function sampleOf(requests: readonly SeenRequest[]): Sample {
   const sample = new Sample();
-  for (const { sentUs, endedUs } of requests) sample.add(endedUs - sentUs);
+  for (const request of requests) sample.add(waitUsOf(request));
   return sample;
 }

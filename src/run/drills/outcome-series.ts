@@ -1,4 +1,5 @@
-import { type DrillBaseline, isBad } from './baseline.js';
+import { dueUsOf } from '../measuring/usual-latency.js';
+import { type DrillBaseline, isBad, waitUsOf } from './baseline.js';
 import type { SeenRequest } from './request-log.js';
 
 /** The outcomes of requests over time around an injected failure, for charts. Plain data. */
@@ -6,7 +7,7 @@ export interface OutcomeSeries {
   /** Start of the first interval, s after the failure; negative. */
   readonly fromSec: number;
   readonly stepSec: number;
-  /** By the time at which requests were sent. */
+  /** By the time at which requests were due. */
   readonly intervals: readonly Counts[];
 }
 
@@ -42,12 +43,11 @@ export function outcomeSeriesOf(
     failed: 0,
   }));
   for (const request of requests) {
-    const { sentUs, endedUs, outcome } = request;
-    const counts = intervals[Math.floor((sentUs - fromUs) / STEP_US)];
+    const counts = intervals[Math.floor((dueUsOf(request) - fromUs) / STEP_US)];
     if (counts === undefined) continue;
-    if (outcome !== 'succeeded') counts.failed++;
+    if (request.outcome !== 'succeeded') counts.failed++;
     else if (!isBad(request, baseline)) counts.usual++;
-    else if (endedUs - sentUs < VERY_SLOW_US) counts.slow++;
+    else if (waitUsOf(request) < VERY_SLOW_US) counts.slow++;
     else counts.verySlow++;
   }
   return { fromSec: -BEFORE_FAILURE_US / 1e6, stepSec: STEP_US / 1e6, intervals };

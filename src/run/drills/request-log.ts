@@ -1,8 +1,6 @@
-import { groupBy } from '../../engine/index.js';
 import type { MeasuredRun } from '../measuring/meters/meter.js';
-import { isUnanswered, type RequestTracker, type TrackedRequest } from '../measuring/request-tracker.js';
+import type { RequestTracker, TrackedRequest } from '../measuring/request-tracker.js';
 import type { SeenRequest } from '../measuring/usual-latency.js';
-import { median } from '../sweep/statistics.js';
 
 export type { SeenRequest };
 
@@ -26,17 +24,19 @@ export class RequestLog {
     });
   }
 
-  /** The requests since `startUs` that have ended, in that order, followed by the unanswered ones. */
+  /** The requests since `startUs` that have ended, in that order, followed by the unanswered ones, which may still be queued. */
   requests(startUs: number): readonly SeenRequest[] {
-    const succeeded = this.ended.filter(({ outcome }) => outcome === 'succeeded');
-    const medians = new Map(
-      [...groupBy(succeeded, ({ kind }) => kind)].map(([kind, own]) => [kind, median(own.map(tookUs))]),
-    );
-    const unanswered = this.inFlight().filter((request) => isUnanswered(tookUs(request), medians.get(request.kind)));
+    const unanswered = this.tracker.unanswered().flatMap(({ kind, sinceUs, waitedUs, entry }): SeenRequest[] => {
+      if (entry !== undefined) return this.isLogged(entry) ? [entry.seen()] : [];
+      const nowUs = sinceUs + waitedUs;
+      return [
+        { kind: kind.name, isWrite: false, dueUs: sinceUs, sentUs: nowUs, endedUs: nowUs, outcome: 'unanswered' },
+      ];
+    });
     return [...this.ended, ...unanswered].filter(({ sentUs }) => sentUs >= startUs);
   }
 
-  /** All requests that have not ended, however young they are. */
+  /** All requests that were sent and have not ended, however young they are. */
   inFlight(): readonly SeenRequest[] {
     return this.tracker.open().flatMap((request) => (this.isLogged(request) ? request.seen() : []));
   }
@@ -53,8 +53,4 @@ export function requestsWithoutFaults(
     log = new RequestLog(tracker, workload);
   }, lengthUs);
   return log!.requests(startUs);
-}
-
-function tookUs({ sentUs, endedUs }: SeenRequest): number {
-  return endedUs - sentUs;
 }

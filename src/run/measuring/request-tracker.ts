@@ -1,6 +1,6 @@
 /*
- * Tracks each request of a run once: what kind it is, whether anybody waits for it, when it was sent and ended, and how. The metrics,
- * the verdict, drills, `recovery`, `no_writes` and the health probe all read these entries.
+ * Tracks each request of a run once: what kind it is, whether anybody waits for it, when it was due, sent and ended, and how. The
+ * metrics, the verdict, drills, `recovery`, `no_writes` and the health probe all read these entries.
  *
  * The workload registers the requests that its metrics count (model/workload/open-requests.ts). The etcd clients add what became of
  * each call, and register the other calls themselves, such as a compactor's.
@@ -11,7 +11,7 @@
 
 import type { Outcome, Request } from '../../model/api/index.js';
 import type { CallEntry, CallTracker } from '../../model/client/index.js';
-import type { ApiCallSubject, OpenRequests, RequestKind } from '../../model/workload/index.js';
+import type { ApiCallSubject, OpenRequests, QueuedOperation, RequestKind } from '../../model/workload/index.js';
 import type { Cluster } from '../cluster.js';
 import { Sample } from './sample.js';
 import type { SeenRequest } from './usual-latency.js';
@@ -62,6 +62,8 @@ export class TrackedRequest implements CallEntry {
   /** Nobody waits for housekeeping, for an API server's compactor, or for the lease polls of a standby controller. */
   isAwaited = false;
   isWrite = false;
+  /** Earlier than `sentUs` if it has waited in the client's queue. */
+  dueUs = 0;
   sentUs = 0;
   /** Infinite while it is open. */
   endedUs = 0;
@@ -101,11 +103,18 @@ export class TrackedRequest implements CallEntry {
 
   /** A copy of a request to etcd or of an API call, as its caller has seen it so far. */
   seen(): SeenRequest {
-    const { request, apiCall, isWrite, sentUs, endedUs } = this;
+    const { request, apiCall, isWrite, dueUs, sentUs, endedUs } = this;
     const kind = request === undefined ? `${apiCall!.verb} ${apiCall!.resource}` : kindOf(request);
     const { nowUs } = this.tracker.cluster.simulator;
-    if (endedUs > nowUs) return { kind, isWrite, sentUs, endedUs: nowUs, outcome: 'unanswered' };
-    return { kind, isWrite, sentUs, endedUs, outcome: this.hasSucceeded && !this.error ? 'succeeded' : 'failed' };
+    if (endedUs > nowUs) return { kind, isWrite, dueUs, sentUs, endedUs: nowUs, outcome: 'unanswered' };
+    return {
+      kind,
+      isWrite,
+      dueUs,
+      sentUs,
+      endedUs,
+      outcome: this.hasSucceeded && !this.error ? 'succeeded' : 'failed',
+    };
   }
 }
 
@@ -114,15 +123,12 @@ export interface UnansweredRequest {
   readonly kind: RequestKind;
   readonly sinceUs: number;
   readonly waitedUs: number;
+  /** Missing while it is queued. */
+  readonly entry?: TrackedRequest;
 }
-
-export type RequestListener = (request: TrackedRequest) => void;
 
 /** Entries that are reused, so that requests allocate nothing. A *ticket* is an index into `entries`. */
-interface Pool {
-  readonly entries: TrackedRequest[];
-  readonly freeTickets: number[];
-}
+const newPool = (): { entries: TrackedRequest[]; freeTickets: number[] } => ({ entries: [], freeTickets: [] });
 
 /** The requests of one run. Subscribe before the run begins. */
 export class RequestTracker implements OpenRequests, CallTracker {
@@ -133,10 +139,11 @@ export class RequestTracker implements OpenRequests, CallTracker {
   /** How many of the workload's requests to etcd have succeeded or failed. */
   endedCount = 0;
   /** Are called when a client begins a request to etcd, and when any request has ended. */
-  readonly onIssued: RequestListener[] = [];
-  readonly onEnded: RequestListener[] = [];
-  private readonly ofWorkload: Pool = { entries: [], freeTickets: [] };
-  private readonly ofOthers: Pool = { entries: [], freeTickets: [] };
+  readonly onIssued: ((request: TrackedRequest) => void)[] = [];
+  readonly onEnded: ((request: TrackedRequest) => void)[] = [];
+  private readonly ofWorkload = newPool();
+  private readonly ofOthers = newPool();
+  private readonly queues: (() => readonly QueuedOperation[])[] = [];
   /** The request that the workload has just registered, and is about to pass to its etcd client. */
   private unissued: TrackedRequest | undefined = undefined;
   /** Durations of the workload's successful requests by the name of their kind, µs. */
@@ -144,7 +151,7 @@ export class RequestTracker implements OpenRequests, CallTracker {
 
   sent(kind: RequestKind, sinceUs?: number): number {
     const entry = this.newEntry(kind, sinceUs);
-    if (kind.counter === 'unanswered' && !kind.isQueued) this.unissued = entry;
+    if (kind.counter === 'unanswered') this.unissued = entry;
     return entry.ticket;
   }
 
@@ -160,6 +167,7 @@ export class RequestTracker implements OpenRequests, CallTracker {
     const entry = this.unissued ?? this.newEntry(undefined);
     this.unissued = undefined;
     entry.request = request;
+    entry.sentUs = this.cluster.simulator.nowUs;
     entry.isWrite = isWrite(request);
     entry.isAwaited = !isUpkeep(request.kind) && !client.endsWith('/compactor');
     for (const listener of this.onIssued) listener(entry);
@@ -174,6 +182,10 @@ export class RequestTracker implements OpenRequests, CallTracker {
     if (!succeeded) return;
     if (!this.durations.has(name)) this.durations.set(name, new Sample());
     this.durations.get(name)!.add(entry.endedUs - entry.sentUs);
+  }
+
+  addQueue(queued: () => readonly QueuedOperation[]): void {
+    this.queues.push(queued);
   }
 
   close(entry: TrackedRequest, succeeded: boolean): void {
@@ -194,11 +206,13 @@ export class RequestTracker implements OpenRequests, CallTracker {
     return [...this.ofWorkload.entries, ...this.ofOthers.entries].filter(isOpen).sort((a, b) => a.id - b.id);
   }
 
-  /** The workload's open requests, except those whose caller has stopped. */
+  /** The workload's open requests and queued operations, except those whose caller has stopped. */
   inFlight(): readonly UnansweredRequest[] {
     const { nowUs } = this.cluster.simulator;
     const awaited = this.ofWorkload.entries.filter((entry) => isOpen(entry) && entry.kind!.caller?.isUp !== false);
-    return awaited.map(({ kind, sentUs }) => ({ kind: kind!, sinceUs: sentUs, waitedUs: nowUs - sentUs }));
+    const sent = awaited.map((entry) => ({ kind: entry.kind!, sinceUs: entry.sentUs, entry }));
+    const queued = this.queues.flatMap((queue) => queue());
+    return [...sent, ...queued].map((each) => ({ ...each, waitedUs: nowUs - each.sinceUs }));
   }
 
   unanswered(): readonly UnansweredRequest[] {
@@ -216,7 +230,7 @@ export class RequestTracker implements OpenRequests, CallTracker {
     entry.id = this.nextId++;
     entry.kind = kind;
     entry.request = entry.apiCall = entry.error = undefined;
-    entry.sentUs = sinceUs;
+    entry.dueUs = entry.sentUs = sinceUs;
     entry.endedUs = Number.POSITIVE_INFINITY;
     entry.attemptCount = 0;
     return entry;

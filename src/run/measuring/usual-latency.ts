@@ -10,11 +10,16 @@ export interface SeenRequest {
   /** Requests of one kind take about as long as each other. */
   readonly kind: string;
   readonly isWrite: boolean;
+  /** When its caller wanted to send it, which may be long before it could; default: `sentUs`. */
+  readonly dueUs?: number;
   readonly sentUs: number;
   /** When it was answered or had failed; the end of the run if neither had happened by then. */
   readonly endedUs: number;
   readonly outcome: 'succeeded' | 'failed' | 'unanswered';
 }
+
+/** A drill judges a request from this time on. Outages go by `sentUs`, since a queue in the client says nothing about etcd. */
+export const dueUsOf = ({ sentUs, dueUs = sentUs }: SeenRequest): number => dueUs;
 
 /** The longest that writes, and requests of any kind, take while a cluster works, µs. */
 export type UsualLatency = Readonly<Record<'writes' | 'requests', number>>;

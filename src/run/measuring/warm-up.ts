@@ -3,10 +3,10 @@
  * scenario gives its length, or `auto`. With `auto`, the length is estimated from the latencies of an extra *pilot* run.
  */
 
-import { Observations } from '../../model/observations.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { confidenceInterval, mean, studentT95 } from '../sweep/statistics.js';
 import { studentTTail } from '../sweep/student-t.js';
+import { RequestTracker } from './request-tracker.js';
 
 export interface WarmUp {
   readonly us: number;
@@ -23,24 +23,20 @@ const warmUpCache = new WeakMap<ResolvedScenario, WarmUp>();
  * The pilot must have random numbers of its own. Choosing the cut from the measured run itself would remove real variance too:
  * for a queue at half load, the confidence intervals would then miss the true mean in 20 % of cases.
  *
- * @param pilot runs the scenario without a warm-up, and publishes its events
+ * @param pilot runs the scenario without a warm-up, with this tracker for its requests
  */
 export function warmUpOf(
   scenario: ResolvedScenario,
-  pilot: (observations: Observations) => { readonly startUs: number; readonly endUs: number },
+  pilot: (requests: RequestTracker) => { readonly startUs: number; readonly endUs: number },
 ): WarmUp {
   const { warmUp = 0 } = scenario;
   if (warmUp !== 'auto') return { us: warmUp };
   let found = warmUpCache.get(scenario);
   if (found === undefined) {
-    const observations = new Observations();
+    const requests = new RequestTracker();
     const latencies = new SteadyState();
-    observations.subscribe('clients', (event) => {
-      if (event.kind !== 'operation-ended') return;
-      const { invokedUs, returnedUs } = event.operation;
-      latencies.observe(returnedUs - invokedUs, returnedUs);
-    });
-    const { startUs, endUs } = pilot(observations);
+    requests.onEnded.push(({ request, sentUs, endedUs }) => request && latencies.observe(endedUs - sentUs, endedUs));
+    const { startUs, endUs } = pilot(requests);
     const { endUs: steadyUs = startUs, isSteady } = latencies.find();
     found = { us: isSteady ? Math.max(0, steadyUs - startUs) : Math.round((endUs - startUs) / 2), isSteady };
     warmUpCache.set(scenario, found);

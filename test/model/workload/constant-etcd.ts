@@ -86,7 +86,7 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     newClientProgram,
     ...(options.recording && { recording: options.recording }),
     newProgram: () => new Program(cpu),
-    openRequests: { sent: () => 0, called: () => 0, ended: () => {} },
+    openRequests: { sent: () => 0, called: () => 0, addQueue: () => {}, ended: () => {} },
     observe: (metric, _, value) => {
       if (!samples.has(metric)) samples.set(metric, []);
       samples.get(metric)!.push(value);

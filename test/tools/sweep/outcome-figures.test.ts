@@ -67,9 +67,10 @@ test('a sample of the successful requests gives the same failures, and about the
     const meter = new OutcomeMeter({ cluster, observations: new Observations(), requests }, maxKept);
     meter.start();
     for (const { request, outcome, invokedUs, returnedUs } of history) {
-      simulator.nowUs = returnedUs;
-      const ticket = requests.sent(requestKind('put'), invokedUs);
+      simulator.nowUs = invokedUs;
+      const ticket = requests.sent(requestKind('put'));
       requests.issued('client', request);
+      simulator.nowUs = returnedUs;
       requests.ended(ticket, outcome.kind !== 'error');
     }
     return meter.outcomes([]).series;

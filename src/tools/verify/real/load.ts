@@ -192,7 +192,7 @@ export class RealLoad implements RealWorkload {
       whenClientsSetUp: (next) => void this.clientsSetUp().then(() => simulator.resume(next)),
       atEnd: (end) => this.endCallbacks.push(end),
     };
-    const openRequests = { sent: () => 0, ended: ignore };
+    const openRequests = { sent: () => 0, ended: ignore, addQueue: ignore };
     // The workloads that `verify` accepts use no more than this.
     return { simulator, programs, openRequests, ...reports, done: () => this.done() } as unknown as WorkloadEnv;
   }
