@@ -36,6 +36,8 @@ export interface CallEnd {
   readonly answer: ApiCallResult;
   /** From the first attempt to the last response. */
   readonly tookUs: number;
+  /** Whether the load balancer has refused the connection, because it had no apiserver for it. */
+  readonly isRefused: boolean;
 }
 
 /** A long-lived connection that decides by itself when to give up a silent apiserver. */
@@ -168,7 +170,8 @@ export class ApiClient {
     const handler = request(call);
     const id = record.sent(call, caller, this.parts.controller);
     const ticket = apiserver.openRequests.called(this.kindOf(call.verb), call, caller !== 'standby');
-    let answer = this.parts.isRefused?.() ? UNREACHABLE : yield* this.attempt(call, handler);
+    const isRefused = this.parts.isRefused?.() ?? false;
+    let answer = isRefused ? UNREACHABLE : yield* this.attempt(call, handler);
     for (
       let retriesLeft = caller === 'probe' ? 0 : MAX_RETRIES;
       retriesLeft > 0 && answer.kind === 'failed';
@@ -181,7 +184,7 @@ export class ApiClient {
     // Even a refused call takes time, or a retry loop would spin at one instant of virtual time.
     if (simulator.nowUs === startUs) yield* sleep(simulator, REFUSED_US);
     apiserver.openRequests.ended(ticket, answer.kind !== 'failed');
-    record.ended(call, { id, caller, answer, tookUs: simulator.nowUs - startUs });
+    record.ended(call, { id, caller, answer, tookUs: simulator.nowUs - startUs, isRefused });
     if (work !== undefined) yield* work();
     return answer;
   }

@@ -83,7 +83,7 @@ export class ApiRecord implements CallObserver, Waits {
     this.count('api_calls_throttled');
   }
 
-  ended({ apiserver, verb, resource }: ApiCall, { id, caller, answer, tookUs }: CallEnd): void {
+  ended({ apiserver, verb, resource }: ApiCall, { id, caller, answer, tookUs, isRefused }: CallEnd): void {
     const { env } = this;
     const failure = answer.kind === 'failed' ? answer.cause : undefined;
     env.publishCall?.({ atUs: env.simulator.nowUs, kind: 'api-call-ended', id, failure });
@@ -99,17 +99,19 @@ export class ApiRecord implements CallObserver, Waits {
     const isSlow = tookUs > SLOW_CALL_US;
     this.calls++;
     if (failure !== undefined) this.count('api_calls_failed', `${verb} ${failure}`);
+    if (isRefused) this.count('api_calls_refused');
     if (isSlow) this.count('api_calls_over_1s');
     env.observe('api_latency', 'ms', tookUs / 1000);
     if (!isUser(caller)) return;
     this.count('user_calls', verb);
     if (failure !== undefined) this.count('user_calls_failed', `${verb} ${failure}`);
     if (isSlow) this.count('user_calls_over_1s', verb);
-    env.observe('user_latency', 'ms', tookUs / 1000);
+    // A refusal takes no time, so a cluster that serves nobody would have the best latency.
+    if (!isRefused) env.observe('user_latency', 'ms', tookUs / 1000);
   }
 
   report(): void {
-    const totals = ['api_calls_failed', 'api_calls_over_1s', 'api_calls_throttled'];
+    const totals = ['api_calls_failed', 'api_calls_over_1s', 'api_calls_refused', 'api_calls_throttled'];
     if (this.hasUsers) totals.push('user_calls', 'user_calls_failed', 'user_calls_over_1s');
     this.env.report('api_calls', 'count', this.calls);
     // Zero is the default: a later report of a metric replaces an earlier one.

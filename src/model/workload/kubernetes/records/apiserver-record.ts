@@ -12,6 +12,8 @@ const NOTES = {
   reinitialized: 'reinitializes its watch caches, and closes their watches',
 } as const;
 
+const TAKEN_OUT = 'is not ready: the load balancer takes it out';
+
 export const apiserverName = (index: number): string => `apiserver${index + 1}`;
 
 /** Metrics and timeline notes about apiserver restarts, readiness and broken watches. Counting starts at `begin`. */
@@ -30,6 +32,8 @@ export class ApiserverRecord {
   begin(): void {
     this.isCounting = true;
     this.unreadyTime = new Stopwatch(this.env, 'apiserver_not_ready_time').runWhile(this.unready.size > 0);
+    // The load balancer may have taken apiservers out during the lead-in.
+    for (const index of [...this.unready].sort((a, b) => a - b)) this.note(index, TAKEN_OUT);
   }
 
   readonly clientWatch: WatchObserver = (what) => {
@@ -65,7 +69,7 @@ export class ApiserverRecord {
     if (isReady) this.unready.delete(index);
     else this.unready.add(index);
     this.unreadyTime?.runWhile(this.unready.size > 0);
-    this.note(index, isReady ? 'is ready again' : 'is not ready: the load balancer takes it out');
+    this.note(index, isReady ? 'is ready again' : TAKEN_OUT);
   }
 
   report(): void {
