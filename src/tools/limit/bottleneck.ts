@@ -38,7 +38,6 @@ export interface Bottleneck {
   readonly reliefs: readonly Relief[];
   /** The runs with these reliefs on the fresh seeds. */
   readonly relieved: VariantResult | undefined;
-  readonly tried: readonly Relief[];
 }
 
 /** Strains within this factor count as equal. */
@@ -80,13 +79,13 @@ export async function findBottleneck(
       const [more] = await trials.run([relieved.set], replications);
       relieved = trials.judgeRuns(relieved.set, [...relieved.runs, ...more!.runs]);
       if (!relieved.passes) return undefined;
-      if (reliefs.every(({ isUsedUp }) => isUsedUp)) return { reliefs, relieved, tried };
+      if (reliefs.every(({ isUsedUp }) => isUsedUp)) return { reliefs, relieved };
       if (unrelievedStrains.length < relieved.runs.length)
         unrelievedStrains.push(...strains((await trials.run([failing.set], replications, 'whole'))[0]!));
       const after = strains(relieved);
       const before = unrelievedStrains.slice(0, after.length);
       const isSignificant = confidenceInterval(before.map((each, i) => each - after[i]!)).ciLow > 0;
-      if (isSignificant && mean(before) > CLEAR_FACTOR * mean(after)) return { reliefs, relieved, tried };
+      if (isSignificant && mean(before) > CLEAR_FACTOR * mean(after)) return { reliefs, relieved };
     }
     return undefined;
   };
@@ -110,7 +109,7 @@ export async function findBottleneck(
     some.length > 1 && (await screen([some]))[0]!.passes;
   const all = tried.filter(({ resource }) => !resource.mayHarm);
   const together = (await isEnough(all)) ? await confirm(await minimalSubset(all, isEnough)) : undefined;
-  return together ?? { reliefs: [], relieved: undefined, tried };
+  return together ?? { reliefs: [], relieved: undefined };
 }
 
 /** The reliefs that apply to a scenario, each marked with whether the worst run shows its resource to be used up. */
