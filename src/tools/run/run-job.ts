@@ -11,7 +11,6 @@ import type { ScrapedMetrics, SimulationJob } from '../../run/index.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
 import type { RunResult } from '../../run/result.js';
-import type { StartConditions } from '../../run/start-conditions.js';
 
 /** A simulation, and the optional outputs to collect from it. */
 export interface RunJob extends SimulationJob {
@@ -26,7 +25,6 @@ export interface RunJob extends SimulationJob {
 export interface CollectedRun {
   readonly result: RunResult;
   readonly summary: RunSummary;
-  readonly conditions: StartConditions;
   /** The simulated Prometheus scrapes; undefined unless asked for. */
   readonly scraped: ScrapedMetrics | undefined;
   readonly tla: CollectedTrace | undefined;

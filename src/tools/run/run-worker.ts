@@ -44,7 +44,6 @@ async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
       return {
         result,
         summary: summary!,
-        conditions: output.conditions ?? {},
         scraped,
         tla: tla && { lines: numbered(tla.lines), end: tla.end },
         requests,

@@ -17,10 +17,6 @@ const MAX_TIMELINE_LINES = 20;
 /** Metrics whose names are not self-explanatory, so the legend describes them. */
 const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap', 'no_writes'];
 
-/** For a run whose faults meet periodic timers: see run/timer-phase.ts. */
-export const PHASE_NOTE =
-  'One run: --replication N varies when polls and lease renewals meet the faults; --seed does not';
-
 /** The timeline of a run, its headline metrics, and a table of its members. */
 export function runText(result: RunResult, setup: string, color: Colors): string {
   const { manifest } = result;
