@@ -41,7 +41,17 @@ test.each([
   ['cluster.members', ['3', '5'], 'cluster.members'],
   ['faults[0].for', ['1s', '2s'], 'faults[0].for'],
   [DELAY, ['1ms', '2ms'], LEADER],
-])('a sweep of the leader and %s=%j compares %s', (path, values, compared) => {
-  const varied = madeUpSweep({ [LEADER]: ['m1', 'm2', 'm3'], [path]: values }, () => ({ wait_mean: 1 }));
-  expect(focusOf({ ...varied, typed: [LEADER, path] }).axis).toBe(compared);
+])('a sweep of %s=%j, to which the leader is added, compares %s', (path, values, compared) => {
+  const varied = madeUpSweep({ [path]: values, [LEADER]: ['m1', 'm2', 'm3'] }, () => ({ wait_mean: 1 }));
+  expect(focusOf({ ...varied, typed: [path, LEADER] }).axis).toBe(compared);
+});
+
+test('a leader on the first axis is compared, unless the balancers vary or a baseline names another axis', () => {
+  const leaderAnd = (path: string, values: string[]) =>
+    madeUpSweep({ [LEADER]: ['m1', 'm3'], [path]: values }, () => ({ wait_mean: 1 }));
+  const rates = leaderAnd('workload.rate', ['20/s', '50/s']);
+  expect(focusOf(rates).axis).toBe(LEADER);
+  expect(focusOf({ ...rates, typed: ['workload.rate'] }).axis).toBe(LEADER);
+  expect(focusOf({ ...rates, axis: 'workload.rate' }).axis).toBe('workload.rate');
+  expect(focusOf(leaderAnd('client.balancer', ['round-robin', 'pick-leader'])).axis).toBe('client.balancer');
 });
