@@ -120,3 +120,9 @@ test('`list` filters by keyword, and points to matches in other lists', async ()
   expect(await names('settings', 'bandwidth')).toContain('network.members.egress.rate');
   expect((await invoke('list', 'settings', 'learner')).stderr).toContain('etcdsim list faults learner');
 });
+
+test('a suggested axis keeps all its values, also if the first is a version that ends in 0', () => {
+  const text = 'name: a\nworkload: { kind: kubernetes }\nstop: { after: 5s }';
+  const vary = [{ path: 'version', values: ['1.20', '1.34'] }];
+  expect(errorOf(text, 'a.yaml', { vary })).toContain('\n  --vary "workload.version=1.20,1.34"');
+});

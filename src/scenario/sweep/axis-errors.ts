@@ -181,7 +181,9 @@ function withAxisExamples(problem: Problem, { place, values }: Axis, data: unkno
   const flagExamples = problem.advise?.('flag').examples ?? [];
   const examples = error.examples?.map((line, i) => {
     const [, path, value] = /^--set ([\w.-]+)=(.*)$/.exec(flagExamples[i] ?? '') ?? [];
-    if (value !== texts[0] || !/^[\w.,%/-]{1,60}$/.test(texts.join())) return line;
+    // The example has the value as YAML reads it, which turns the version 1.20 into 1.2.
+    const isFirstValue = value === texts[0] || Number(value) === Number(texts[0]);
+    if (!isFirstValue || !/^[\w.,%/-]{1,60}$/.test(texts.join())) return line;
     return place.kind === 'flag' ? `--vary ${shellWord(`${path}=${texts.join()}`)}` : `${path}: [${texts.join(', ')}]`;
   });
   const isAxisFound = examples?.some((line, i) => line !== error.examples![i]);
