@@ -34,7 +34,7 @@ const NO_BORDERS = Object.fromEntries(
 );
 
 const GAP = '  ';
-/** A text column is never narrowed to fewer characters than this. */
+/** Texts are never wrapped to fewer characters than this. */
 const MIN_TEXT_WIDTH = 16;
 
 /**
@@ -66,12 +66,9 @@ function columnOf(cells: readonly string[], isRight: boolean): Column {
   const widest = (texts: readonly string[]): number => max(texts, widthOf) ?? 0;
   const width = widest(cells.flatMap((cell) => cell.split('\n')));
   const unbreakable = cells.flatMap((cell, row) => cell.split(isRight && row > 0 ? '\n' : /\s/));
-  return {
-    cells,
-    isRight,
-    width,
-    minWidth: Math.min(width, Math.max(widest(unbreakable), isRight ? 0 : MIN_TEXT_WIDTH)),
-  };
+  // A heading may wrap down to the width of the texts below it.
+  const textWidth = isRight ? 0 : Math.min(MIN_TEXT_WIDTH, widest(cells.slice(1)));
+  return { cells, isRight, width, minWidth: Math.min(width, Math.max(widest(unbreakable), textWidth)) };
 }
 
 /** The width of the columns and of the gaps between them. */

@@ -54,3 +54,12 @@ test('a table of texts that cannot stand side by side becomes a list', () => {
       .slice(2),
   ).toEqual(['a_very_long_name  s', '    a description of', '    five words']);
 });
+
+test('a heading wraps above short texts before a table is split', () => {
+  const table = { head: ['one-way delay', 'mean', 'result'], rows: [['15 ms', '63.1 s', 'faster']], right: [1] };
+  expect(renderTable(table, { ...colors(false), columns: 24 }).split('\n')).toEqual([
+    'one-way    mean  result',
+    'delay',
+    '15 ms    63.1 s  faster',
+  ]);
+});
