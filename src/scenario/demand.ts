@@ -39,6 +39,8 @@ export interface Demand {
   readonly left?: { readonly bytes: number; readonly forSec: number | undefined } | undefined;
   /** The heap taken by objects that exist from the start. */
   readonly initialBytes?: number;
+  /** Whether its requests can wait forever, although a request timeout could end them. */
+  readonly hasNoDeadline?: boolean;
   /** The TTL of the stream's leases. */
   readonly ttlUs?: number | undefined;
 }
@@ -148,6 +150,7 @@ function loadDemand(path: KeyPath, options: LoadOptions, factor: number): Demand
     option: isOpenLoop ? 'rate' : 'count',
     ratePerSec: isOpenLoop ? ratePerSec * factor : callersPerSec,
     waitingBytes: isOpenLoop ? openLoopWaitingBytes : 0,
+    hasNoDeadline: !timeoutUs && operation !== 'watch',
     count: options.count || undefined,
     atSec: seconds(options.atUs) ?? 0,
     forSec: seconds(options.forUs),

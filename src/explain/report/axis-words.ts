@@ -98,12 +98,22 @@ const READS: ReadonlyMap<string, string> = new Map([
 const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
 /** The release of Kubernetes; undefined if there is none, or if an axis varies it. */
-export function releaseOf({ text, set, axes, cells, choices }: VariedScenario): string | undefined {
+export function releaseOf(varied: VariedScenario): string | undefined {
+  const { axes, cells } = varied;
   const deciding = axes.filter((axis) => pathsSetBy(axis).some((path) => /^workload(?:\.version|\.kind)?$/.test(path)));
   if (deciding.some(({ values }) => values.length > 1)) return undefined;
-  const fixed = axes.map(({ path, values }) => ({ path, value: cells?.[0]?.cell[path] ?? values[0]! }));
+  const scenario = scenarioIn(varied, cells?.[0]?.cell);
+  return scenario && kubernetesRelease(scenario);
+}
+
+/** The scenario of one cell, by default the first; undefined if it cannot be read. */
+export function scenarioIn(
+  { text, set, axes, choices }: VariedScenario,
+  cell: Readonly<Record<string, string>> = {},
+): ResolvedScenario | undefined {
+  const fixed = axes.map(({ path, values }) => ({ path, value: cell[path] ?? values[0]! }));
   const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...fixed], choices, sweep: 'ignored' });
-  return parsed.ok ? kubernetesRelease(parsed.scenario) : undefined;
+  return parsed.ok ? parsed.scenario : undefined;
 }
 
 /** The title of an axis, without its unit: `One-way delay`, `Election timeout max`. */

@@ -25,6 +25,9 @@ export function isCutShort(own: MetricValues, reference: MetricValues): boolean 
   return difference !== 0 && remaining / difference < MIN_REMAINING_RATIO;
 }
 
+/** Whether a metric is about the starts of pods. What it leaves out are then no requests, but pods that never started. */
+export const isPodStart = (metric: string): boolean => metric.startsWith('pod_start');
+
 /** Whether the metric would be higher in one of these runs if its unanswered requests counted. */
 export function omitsUnanswered(runs: readonly Pick<RunResult, 'metrics'>[], metric: string): boolean {
   return runs.some(({ metrics }) => metrics[metric]?.withUnanswered !== undefined);

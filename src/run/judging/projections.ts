@@ -84,7 +84,7 @@ export function warningsOfRuns(
     const own = Object.entries(worst.metrics).filter(([key]) => key === name || key === 'time_to_compaction');
     const [warning] = projectionWarnings(Object.fromEntries(own));
     const which = affected.length === 1 ? `: ${worst.name}` : `; the worst is ${worst.name}`;
-    return `${warning} This affects ${affected.length} of ${runs.length} runs${which}.`;
+    return `${warning} This was detected in ${affected.length} of ${runs.length} runs${which}.`;
   });
 }
 

@@ -198,8 +198,8 @@ describe('projection warnings', () => {
       { name: 'c', metrics: { time_to_quota: seconds(90), backlog_growth: { value: 0.2, unit: 'ratio' } } },
     ];
     expect(warningsOfRuns(runs)).toEqual([
-      'The database reaches its quota after about 40 s, since nothing compacts it. This affects 3 of 3 runs; the worst is b.',
-      'A backlog builds up: latency grows by about 12 s per minute. This affects 2 of 3 runs; the worst is c.',
+      'The database reaches its quota after about 40 s, since nothing compacts it. This was detected in 3 of 3 runs; the worst is b.',
+      'A backlog builds up: latency grows by about 12 s per minute. This was detected in 2 of 3 runs; the worst is c.',
     ]);
   });
 
