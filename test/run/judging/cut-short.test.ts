@@ -24,7 +24,7 @@ test('a sweep that is cut short names no winner, advises a longer run, and has a
   const swept = { ...failing, cells, metric: 'errors' };
 
   expect(sweepAnswer(swept).answer).toMatch(/cannot be compared .* still unanswered/);
-  expect(sweepAnswer(swept).caveats).toContain('Raise stop.after');
+  expect(sweepAnswer(swept).caveats).toContain('raise stop.after');
   expect(sweepFigure(swept)!.note).toMatch(/= 2 s, .* still unanswered/);
 
   const comparison = { axis: path, baseline: '500ms', metrics: ['errors'] };
@@ -42,7 +42,7 @@ test('a sweep advises a longer run once, even if it also has unfinished runs', (
     ...run,
     metrics: { errors: { ...run.metrics['errors']!, ...changes[run.cell[path]!] } },
   }));
-  expect(sweepAnswer({ ...failing, cells, metric: 'errors' }).caveats.match(/Raise stop\.after/g)).toHaveLength(1);
+  expect(sweepAnswer({ ...failing, cells, metric: 'errors' }).caveats.match(/raise stop\.after/gi)).toHaveLength(1);
 });
 
 /** The unanswered requests in each of ten runs of a stream with one caller. A request takes 150 ms. */
