@@ -28,6 +28,7 @@ import {
   type Settings,
 } from './parsed-input.js';
 import { pingAccount } from './pings.js';
+import { isProbesOnly } from './roster.js';
 import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
 import {
   comparableValue,
@@ -37,7 +38,7 @@ import {
   TIMEOUTS,
   writtenValue,
 } from './settings/flags.js';
-import { type Setup, setupsOf } from './settings/setups.js';
+import { isPartOf, type Setup, setupsOf } from './settings/setups.js';
 
 /** What `import` took from one source (`told`) and what it ignored (`unused`), as phrases for the user. */
 export interface Account extends ParseResult {
@@ -209,6 +210,8 @@ export function omissionsIn(
 function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): ParseResult {
   const isSame = (other: MemberScrape): boolean => other === scrape || other.samples.equals(scrape.samples);
   const member = members.find(({ scrapes }) => scrapes.some(isSame));
+  if (member === undefined && isProbesOnly(scrape))
+    return { told: [], unused: ['RTTs of a member that is unknown, or that has a whole scrape'] };
   if (member === undefined) return { told: [], unused: ['metrics of a former member'] };
   const { name, scrapes, isSinceStart, seconds } = member;
   const used = scrapes.find(isSame)!;
@@ -250,11 +253,8 @@ function shownValue(flag: string, value: string): string {
 function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFacts): ParseResult {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const { source, form } = settings;
-  const isUnit = settings.command !== undefined;
-  const ownSetup = setups.find((setup) =>
-    isUnit ? setup.source === source : (setup.settings.mergedFrom ?? [setup.settings]).includes(settings),
-  );
-  if (isUnit && ownSetup === undefined)
+  const ownSetup = setups.find((setup) => isPartOf(settings, setup));
+  if (settings.command !== undefined && ownSetup?.settings.source !== source)
     return { told: [], unused: ['the ExecStart of this unit, which a drop-in replaces'] };
   const role = ownSetup?.role ?? settings.role;
   if (role === 'control-plane') return { told: ['a node without etcd'], unused: [] };

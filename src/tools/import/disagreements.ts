@@ -18,6 +18,7 @@ import { inputsOfKind, isInMemberList, type ParsedInput } from './parsed-input.j
 import { claimsOf, memberOf } from './settings/claims.js';
 import { comparableValue } from './settings/flags.js';
 import { setupsOf } from './settings/setups.js';
+import { RANCHER } from './settings/start.js';
 
 /** What one source says about one thing. */
 interface Statement {
@@ -45,6 +46,19 @@ export function removedFlagsIn(
         `${source}: etcd 3.7 has no ${given}: it does not start with the flag, and ignores it in a variable or a file. The scenario assumes that you rename it`,
     );
   });
+}
+
+/** Warns if a command lacks a file that it reads, while another imported file may be the one. */
+export function unclearLayoutWarning(parsedInputs: readonly ParsedInput[]): string | undefined {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
+  const incomplete = setups.find(({ missing }) => missing.length > 0);
+  const unread = setups.find(
+    ({ settings, usual }) =>
+      (settings.form === 'file' || (settings.form === 'variables' && settings.variables)) &&
+      (usual === RANCHER) === (incomplete?.usual === RANCHER),
+  );
+  if (incomplete === undefined || unread === undefined) return undefined;
+  return `${incomplete.source} reads ${listed(incomplete.missing)}, but ${unread.source} may belong to another node, so they were not combined; keep each node's files in a folder of their own`;
 }
 
 /** A sentence for each member that is a voter in a member list and a learner by its own account, or the other way round. */

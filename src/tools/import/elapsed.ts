@@ -87,6 +87,12 @@ function byFileTimes({ scrapes }: Untimed): number | undefined {
 /** The Go runtime collects garbage at least this often. Source: Go, runtime/proc.go: forcegcperiod. */
 const MAX_WITHOUT_COLLECTION_SEC = 120;
 
+/** The latest Unix time at which a scrape can have been taken; undefined if the scrape does not show it. */
+export function latestTimeSec({ samples, atSec }: Pick<MemberScrape, 'samples' | 'atSec'>): number | undefined {
+  const collectedSec = samples.value(LAST_GC);
+  return atSec ?? (collectedSec ? collectedSec + MAX_WITHOUT_COLLECTION_SEC : undefined);
+}
+
 interface Limits {
   readonly minSec: number;
   readonly maxSec: number;

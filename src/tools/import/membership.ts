@@ -2,8 +2,9 @@
  * Works out an imported cluster's current membership: its voters, its learners and its *former members*, which were removed. The
  * twin, the quorum, the diagnosis and the suggested commands all use this result. A member that is only down keeps its role.
  *
- * A *listing* names all members with their roles. It is the output of `etcdctl member list`, or else Raft's configuration in the logs.
- * Metrics are no listing: a member keeps the series of its former peers, and exports only its own role.
+ * A *listing* names all members with their roles. It is the output of `etcdctl member list`, or else Raft's configuration in the logs,
+ * unless a member has joined since they end (log/outdated.ts). Metrics are no listing: a member keeps the series of its former peers,
+ * and exports only its own role.
  *
  * The sources may be of different ages. Two rules of etcd settle most conflicts: a removed id never returns, and a voter never
  * becomes a learner.
@@ -50,7 +51,7 @@ export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
   const ids = new Set(parsedInputs.flatMap(idsIn));
   const scrapes = latestScrapes(parsedInputs);
   const [connected, disconnected] = [peersWith(scrapes, ACTIVE, 1), peersWith(scrapes, ACTIVE, 0)];
-  const removedIds = new Set([...removedInLogs(parsedInputs), ...peersWith(scrapes, KNOWN, 0)]);
+  const removedIds = removedIdsIn(parsedInputs);
   const listing = listingIn(parsedInputs, removedIds);
   const ownRoles = ownRolesIn(parsedInputs, scrapes);
 
@@ -60,7 +61,7 @@ export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
     ...peersWith(scrapes, KNOWN, 1),
     ...[...ownRoles.keys()].filter((id) => !disconnected.has(id)),
     ...inputsOfKind(parsedInputs, 'member-status').map(({ leaderId }) => leaderId),
-    ...(listing ? [...listing.roles.keys(), ...listing.laterIds] : ids),
+    ...(listing ? [...listing.roles.keys(), ...listing.laterIds] : unlistedIds(parsedInputs, removedIds)),
   ]);
   const currentIds = [...ids].filter((id) => present.has(id) && !removedIds.has(id));
   const roles = new Map<string, MemberRole>([...ids].map((id) => [id, 'former']));
@@ -88,11 +89,11 @@ export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
 }
 
 /** 1 for a connected peer, and 0 for a peer that was connected earlier. */
-const ACTIVE = 'etcd_network_active_peers';
+export const ACTIVE = 'etcd_network_active_peers';
 /** Since etcd 3.6: 1 for a member, and 0 for a former member. */
 const KNOWN = 'etcd_network_known_peers';
 
-function peersWith(scrapes: readonly MemberScrape[], metric: string, wanted: number): ReadonlySet<string> {
+export function peersWith(scrapes: readonly MemberScrape[], metric: string, wanted: number): ReadonlySet<string> {
   const series = scrapes.flatMap(({ samples }) => samples.series(metric));
   return new Set(series.flatMap(({ labels, value }) => (value === wanted ? (labels['Remote'] ?? []) : [])));
 }
@@ -122,6 +123,11 @@ function ownRolesIn(
 
 const roleOf = (isLearner: boolean): MemberRole => (isLearner ? 'learner' : 'voter');
 
+/** The ids whose removal a log or a scrape shows. */
+export function removedIdsIn(parsedInputs: readonly ParsedInput[]): ReadonlySet<string> {
+  return new Set([...removedInLogs(parsedInputs), ...peersWith(latestScrapes(parsedInputs), KNOWN, 0)]);
+}
+
 function removedInLogs(parsedInputs: readonly ParsedInput[]): readonly string[] {
   return parsedInputs.flatMap((input) => {
     const removed = new Set<string | undefined>();
@@ -135,9 +141,22 @@ function removedInLogs(parsedInputs: readonly ParsedInput[]): readonly string[] 
   });
 }
 
+function areLogsOutdated(parsedInputs: readonly ParsedInput[]): boolean {
+  return inputsOfKind(parsedInputs, 'listed-member').some(({ isOutdated }) => isOutdated);
+}
+
+/** Without a listing, every id counts. But outdated logs add none to a plausible cluster, since their members may have been replaced. */
+function unlistedIds(parsedInputs: readonly ParsedInput[], removedIds: ReadonlySet<string>): readonly string[] {
+  const running = parsedInputs
+    .filter(({ kind }) => kind === 'member-scrape' || kind === 'member-status')
+    .flatMap(idsIn);
+  const count = new Set(running.filter((id) => !removedIds.has(id))).size;
+  return areLogsOutdated(parsedInputs) && count > 1 && count % 2 === 1 ? running : parsedInputs.flatMap(idsIn);
+}
+
 function listingIn(parsedInputs: readonly ParsedInput[], removedIds: ReadonlySet<string>): Listing | undefined {
   const logs = inputsOfKind(parsedInputs, 'member-log');
-  const logged = currentConfiguration(logs, removedIds);
+  const logged = areLogsOutdated(parsedInputs) ? undefined : currentConfiguration(logs, removedIds);
   const all = inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList);
 
   // A member list is taken to be newer than the logs, unless it still has a removed member, or the logs show the cluster outgrowing it.

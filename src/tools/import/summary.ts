@@ -19,7 +19,7 @@ export function summary(cluster: ImportedCluster, columns = COLUMNS): string {
   for (const { name, id = '' } of cast.filter(({ role }) => role === 'former')) {
     const status = membership.removedIds.has(id)
       ? 'no longer a member'
-      : `assumed to be removed, since ${membership.listedIn} does not list it`;
+      : `assumed to be removed, since ${membership.listedIn ? `${membership.listedIn} does not list it` : 'only an outdated log has it'}`;
     lines.push(`left out ${name}, which is ${status}`);
   }
   if (slowAtTimes.length > 0) lines.push(`the disks of ${slowAtTimes.join(', ')} were slow at times`);

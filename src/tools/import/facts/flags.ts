@@ -26,6 +26,8 @@ export interface ClusterFlags {
   readonly ofMembers: ReadonlyMap<string, RaftFlags>;
 }
 
+const HEARTBEAT = 'heartbeat-interval';
+const ELECTION = 'election-timeout';
 const RETENTION = 'auto-compaction-retention';
 
 /** The flags of the cluster, and each member's deviations. A quota that running members report overrides the flag. */
@@ -33,7 +35,7 @@ export function flagsOf(members: readonly MeasuredMember[], parsedInputs: readon
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const claims = claimsAbout(members, setups);
   // The key `undefined` holds the claims for the cluster as a whole.
-  const commonClaims = claims.get(undefined)!;
+  const commonClaims = withoutMisfit(claims.get(undefined)!);
   const quota = observedQuota(members, commonClaims.get(QUOTA_FLAG));
   const quotaOverride = quota === undefined ? {} : { [QUOTA_FLAG]: quota };
   const isForAll = setups.some((setup) => memberOf(setup, members) === undefined);
@@ -41,12 +43,12 @@ export function flagsOf(members: readonly MeasuredMember[], parsedInputs: readon
   const raft = { ...likelyTimeouts(commonClaims, setups), ...raftOf(commonClaims, unseen), ...quotaOverride };
   const ofMembers = new Map<string, RaftFlags>();
   for (const { name } of members) {
-    const own = claims.get(name);
-    if (own === undefined) continue;
+    if (!claims.has(name)) continue;
+    const own = withoutMisfit(claims.get(name)!);
     const different = [...own].filter(
       ([flag, { value }]) => value !== commonClaims.get(flag)?.value && !(flag in quotaOverride),
     );
-    if (different.length > 0) ofMembers.set(name, raftOf(new Map(different), []));
+    if (different.length > 0) ofMembers.set(name, { ...raftOf(new Map(different), []), ...fittingTimeout(own, raft) });
   }
   return { raft, ofMembers };
 }
@@ -74,7 +76,7 @@ function raftOf(claims: Claims, unseen: readonly string[]): RaftFlags {
 /** The cluster-wide heartbeat interval and election timeout. */
 export function timeoutsIn({ raft }: ClusterFlags): { readonly heartbeatSec: number; readonly electionSec: number } {
   const seconds = (flag: string): number => inUs(raft[flag]?.value ?? TIMEOUTS[flag]) / 1e6;
-  return { heartbeatSec: seconds('heartbeat-interval'), electionSec: seconds('election-timeout') };
+  return { heartbeatSec: seconds(HEARTBEAT), electionSec: seconds(ELECTION) };
 }
 
 /** Assumed values for the timeouts that have no claim, with advice on which file would show them. */
@@ -90,15 +92,35 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
     return [flag, assumed(value, whose, advice)];
   });
   // The assumed election timeout has to be valid beside a heartbeat interval that a source does state.
-  const heartbeatUs = inUs(claims.get('heartbeat-interval')?.value);
+  const heartbeatUs = inUs(claims.get(HEARTBEAT)?.value);
   return Object.fromEntries(
     likely.map(([flag, timeout]) => {
       if (heartbeatUs * MIN_TICKS <= inUs(timeout.value)) return [flag, timeout];
       const longer = `${(10 * heartbeatUs) / 1000}ms`;
-      return [flag, assumed(longer, 'ten heartbeat intervals, since etcd refuses less than five', advice)];
+      return [flag, assumed(longer, TEN_HEARTBEATS, advice)];
     }),
   );
 }
+
+/** Timeouts from two sources may be those of two members. If they do not fit each other, the election timeout is left to be assumed. */
+function withoutMisfit(claims: Claims): Claims {
+  const [heartbeat, election] = [claims.get(HEARTBEAT), claims.get(ELECTION)];
+  if (election?.value === undefined || heartbeat?.source === election.source) return claims;
+  const isMisfit = inUs(election.value) > 0 && inUs(heartbeat?.value) * MIN_TICKS > inUs(election.value);
+  return isMisfit ? new Map([...claims].filter(([flag]) => flag !== ELECTION)) : claims;
+}
+
+/** If only one of a member's two timeouts is known, and the cluster's other timeout does not fit it: an assumed one that does. */
+function fittingTimeout(own: Claims, common: RaftFlags): RaftFlags {
+  const usOf = (flag: string): number => inUs((own.get(flag) ?? common[flag])?.value ?? TIMEOUTS[flag]);
+  const [heartbeatUs, electionUs] = [usOf(HEARTBEAT), usOf(ELECTION)];
+  if (heartbeatUs * MIN_TICKS <= electionUs) return {};
+  if (!own.has(ELECTION)) return { [ELECTION]: assumed(`${heartbeatUs / 100}ms`, TEN_HEARTBEATS) };
+  const why = 'a tenth of the election timeout, since etcd refuses more than a fifth';
+  return own.has(HEARTBEAT) ? {} : { [HEARTBEAT]: assumed(`${electionUs / 10_000}ms`, why) };
+}
+
+const TEN_HEARTBEATS = 'ten heartbeat intervals, since etcd refuses less than five';
 
 /** The minimum election timeout, in heartbeat intervals. Source: etcd, server/embed/config.go: Validate. */
 const MIN_TICKS = 5;

@@ -75,17 +75,20 @@ export function probedRoundTrips(members: readonly MeasuredMember[], isEncrypted
   };
 }
 
+/** A pasted histogram has only the ids of the peers, so a name may have to stand in for `FROM_ID`. */
+const keyOf = ({ id, name }: MeasuredMember): string => id ?? name;
+
 function probesOf(member: MeasuredMember): readonly Probed[] {
-  const { id, now, gained } = member;
+  const { now, gained } = member;
   const release = releaseOf(member);
   const { probesStartAtZero: startsAtZero } = ETCD_RELEASES[simulatedRelease(release ?? DEFAULT_VERSION)];
   const peers = new Set(now.series(`${PROBE}_sum`).map(({ labels }) => labels['To'] ?? ''));
   return [...peers].flatMap((to) => {
     const sinceStart = probedPeer({ now, gained: now, startsAtZero }, to);
-    if (id === undefined || sinceStart === undefined) return [];
+    if (sinceStart === undefined) return [];
     // etcd records probes every 30 s, so there may be none between two scrapes.
     const recent = now === gained ? sinceStart : (probedPeer({ now, gained, startsAtZero }, to) ?? sinceStart);
-    return [{ key: `${id} ${to}`, sinceStart, recent }];
+    return [{ key: `${keyOf(member)} ${to}`, sinceStart, recent }];
   });
 }
 
@@ -141,7 +144,7 @@ export function probedUs(
   b: MeasuredMember,
   probed: ReadonlyMap<string, number>,
 ): number | undefined {
-  const times = [probed.get(`${a.id} ${b.id}`), probed.get(`${b.id} ${a.id}`)].filter((us) => us !== undefined);
+  const times = [probed.get(`${keyOf(a)} ${b.id}`), probed.get(`${keyOf(b)} ${a.id}`)].filter((us) => us !== undefined);
   return times.length === 0 ? undefined : Math.max(Math.min(...times) - PROBE_OVERHEAD_US, 0);
 }
 

@@ -82,13 +82,20 @@ function splitScrapes(text: string): readonly string[] {
   return scrapes.map((parts) => parts.join(''));
 }
 
+/** Any of these shows that a scrape is a member's. People also paste only one of the two histograms. */
+const MEMBER_METRICS = [
+  'etcd_server_has_leader',
+  'etcd_disk_wal_fsync_duration_seconds_bucket',
+  'etcd_network_peer_round_trip_time_seconds_bucket',
+];
+
 /**
  * What the metrics of a process are about: a member, an apiserver, or both, as in K3s, where one process is the whole control plane.
  *
  * @returns nothing if these are the metrics of another program
  */
 export function scrapesOf(samples: Samples, source: string): readonly (MemberScrape | ApiserverScrape)[] {
-  const isMember = samples.has('etcd_server_has_leader') || samples.has('etcd_disk_wal_fsync_duration_seconds_bucket');
+  const isMember = MEMBER_METRICS.some((name) => samples.has(name));
   const isApiserver = samples.has('etcd_request_duration_seconds_count');
   return [
     ...(isMember ? [{ kind: 'member-scrape', source, samples } as const] : []),

@@ -11,7 +11,27 @@ import { setupsOf } from './setups.js';
  * has a different id. A member whose id no other input confirms is returned only if no other input lists all members.
  */
 export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly ListedMember[] {
-  const listed = setupsOf(inputsOfKind(parsedInputs, 'settings')).flatMap(({ flags }): ListedMember[] => {
+  const listed = initialClusters(parsedInputs).flat();
+
+  // Prefer the id that a member list or a log gives for the same name or peer URL.
+  const named = [...inputsOfKind(parsedInputs, 'listed-member'), ...inputsOfKind(parsedInputs, 'member-log')];
+  const knownIds = new Set(parsedInputs.flatMap(idsIn));
+  const all = [...new Map(listed.map((member) => [member.name, member])).values()].map((member) => {
+    const same = named.find(
+      ({ memberId, name, peerUrls }) => memberId && (name === member.name || peerUrls.includes(member.peerUrls[0]!)),
+    );
+    return { ...member, memberId: same?.memberId ?? member.memberId };
+  });
+  const confirmed = all.filter(({ memberId }) => knownIds.has(memberId));
+  // If another source shows all members, add none to them.
+  if (countBasis(parsedInputs).basis !== 'assumed') return confirmed;
+  // Each known id without a match already stands for one of the unconfirmed members, so skip as many of those.
+  return [...confirmed, ...all.filter((member) => !confirmed.includes(member)).slice(knownIds.size - confirmed.length)];
+}
+
+/** The members in each `--initial-cluster`, with the ids that they have if they founded the cluster. */
+export function initialClusters(parsedInputs: readonly ParsedInput[]): readonly (readonly ListedMember[])[] {
+  const all = setupsOf(inputsOfKind(parsedInputs, 'settings')).map(({ flags }): ListedMember[] => {
     const { value = '', source = '' } = flags.get('initial-cluster') ?? {};
     const token = flags.get('initial-cluster-token')?.value || 'etcd-cluster';
     const urls = new Map<string, string[]>();
@@ -29,21 +49,7 @@ export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly L
       isLearner: false,
     }));
   });
-
-  // Prefer the id that a member list or a log gives for the same name or peer URL.
-  const named = [...inputsOfKind(parsedInputs, 'listed-member'), ...inputsOfKind(parsedInputs, 'member-log')];
-  const knownIds = new Set(parsedInputs.flatMap(idsIn));
-  const all = [...new Map(listed.map((member) => [member.name, member])).values()].map((member) => {
-    const same = named.find(
-      ({ memberId, name, peerUrls }) => memberId && (name === member.name || peerUrls.includes(member.peerUrls[0]!)),
-    );
-    return { ...member, memberId: same?.memberId ?? member.memberId };
-  });
-  const confirmed = all.filter(({ memberId }) => knownIds.has(memberId));
-  // If another source shows all members, add none to them.
-  if (countBasis(parsedInputs).basis !== 'assumed') return confirmed;
-  // Each known id without a match already stands for one of the unconfirmed members, so skip as many of those.
-  return [...confirmed, ...all.filter((member) => !confirmed.includes(member)).slice(knownIds.size - confirmed.length)];
+  return all.filter(({ length }) => length > 0);
 }
 
 /** Source: etcd, server/etcdserver/api/membership/member.go: computeMemberID. */

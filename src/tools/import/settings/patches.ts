@@ -2,71 +2,68 @@
  * Merges a distribution's main configuration file with the files that amend it, so that each node counts as one source.
  *
  * K3s and RKE2 read config.yaml, and then the *drop-ins* in config.yaml.d/ in alphabetical order. Source: their manuals.
- * A Talos *patch* does not say which machines it was applied to, so it is assumed to amend every machine file.
+ * A Talos *patch* does not say which machines it was applied to. It is assumed to amend the machine files of its own node, or all
+ * machine files if its node has none. nodes.ts decides which files belong to a node.
  */
 
-import { basename, dirname, join, normalize } from 'node:path';
-import { groups, sort } from 'd3-array';
+import { sort } from 'd3-array';
 import type { Settings } from '../parsed-input.js';
-import { DROP_IN, isOfSameNode, levelsUp } from './paths.js';
+import { levelsOf, type Nodes, nodePath } from './nodes.js';
+import { DROP_IN } from './paths.js';
 import { RANCHER, TALOS } from './start.js';
 
-/** The files of one node, in the order in which they apply. */
+/** A main file and the files that amend it, in the order in which they apply. */
 type Layers = readonly Settings[];
 
 /** Replaces the files of each node with their merged settings, and keeps all other sources. */
-export function withPatches(all: readonly Settings[]): readonly Settings[] {
-  const files = all.filter(({ form }) => form === 'file');
-  const nodes = [
-    ...rancherLayers(files.filter(({ usual }) => usual === RANCHER)),
-    // A file that names a member must not get the settings of the others, or pass its own on to them.
-    ...talosLayers(files.filter(({ usual, flags }) => usual === TALOS && !('name' in flags))),
-  ];
-  return all.flatMap((each) => {
-    if (!nodes.some((layers) => layers.includes(each))) return each;
-    return nodes.filter(([first]) => first === each).map(merged);
+export function withPatches(nodes: Nodes): Nodes {
+  const ofTalos = talosLayers(nodes);
+  const patched = [...nodes].map(([node, own]): [string, readonly Settings[]] => {
+    const all = [rancherLayers(node, nodes), ...ofTalos];
+    const sources = own.flatMap((each) => {
+      const layers = all.find((some) => some.includes(each));
+      if (layers === undefined) return each;
+      // A main file with drop-ins may be shared, so the result takes the place of the first drop-in.
+      return each === (layers.find(isDropIn) ?? layers[0]) ? merged(layers) : [];
+    });
+    return [node, sources];
   });
+  return new Map(patched);
 }
 
-function rancherLayers(files: readonly Settings[]): readonly Layers[] {
-  const mainFiles = files.filter(({ source }) => !DROP_IN.test(source));
-  const dropIns = sort(files, ({ source }) => source).filter(({ source }) => DROP_IN.test(source));
-  const folders = groups(dropIns, ({ source }) => source.replace(DROP_IN, ''));
-  const nodes = folders.map(([path, own]) => ({ path, own, main: mainFileAt(path, mainFiles) }));
-  // A file that belongs to none of these nodes stays a source of its own, since there may be nodes without drop-ins.
-  const spare = mainFiles.filter((file) => !nodes.some(({ main }) => main.includes(file)));
-  // A node without a main file shares the one above its folder, unless that is another node's renamed main file.
-  const shareable = mainFiles.filter((file) => spare.includes(file) || basename(file.source) === 'config.yaml');
-  const sharedAbove = (path: string): Layers =>
-    soleGuess(shareable.filter(({ source }) => levelsUp(source, path) === 0));
-  return [
-    ...spare.map((file) => [file]),
-    ...nodes.map(({ path, own, main }) => [...(main.length > 0 ? main : sharedAbove(path)), ...own]),
-  ];
+const isRancherFile = ({ form, usual }: Settings): boolean => form === 'file' && usual === RANCHER;
+const isDropIn = (file: Settings): boolean => isRancherFile(file) && DROP_IN.test(file.source);
+
+/** A node's drop-ins, after the file that is named like them, or else after the nearest file that is the only one in its folder. */
+function rancherLayers(node: string, nodes: Nodes): Layers {
+  const dropIns = sort(nodes.get(node)!.filter(isDropIn), ({ source }) => source);
+  if (dropIns.length === 0) return [];
+  const levels = levelsOf(node, nodes).map((all) => all.filter((each) => isRancherFile(each) && !isDropIn(each)));
+  const named = levels[0]!.filter(({ source }) => nodePath(source) === nodePath(dropIns[0]!.source));
+  // The file of a server without etcd is never a guess, since a wrong guess would discard the drop-ins' flags.
+  const guesses = levels.map((all) => all.filter(({ role }) => role !== 'control-plane'));
+  return [...([named, ...guesses].find(({ length }) => length === 1) ?? []), ...dropIns];
 }
 
-/** The file at `path`, or else a copy that is named after the same node, or else the only file that could be a renamed config.yaml. */
-function mainFileAt(path: string, mainFiles: readonly Settings[]): Layers {
-  const candidates = [
-    mainFiles.filter(({ source }) => source === path),
-    ifSingle(mainFiles.filter(({ source }) => isOfSameNode(source, path))),
-    soleGuess(mainFiles.filter(({ source }) => join(dirname(source), 'config.yaml') === normalize(path))),
-  ];
-  return candidates.find(({ length }) => length > 0) ?? [];
-}
-
-const ifSingle = (files: Layers): Layers => (files.length === 1 ? files : []);
-
-/** Like `ifSingle`, but ignores the files of servers without etcd, since a wrong guess would discard the drop-ins' flags. */
-const soleGuess = (files: Layers): Layers => ifSingle(files.filter(({ role }) => role !== 'control-plane'));
-
-/** The order of patches is unknown. One that contradicts another stays a source of its own, so that `import` reports the conflict. */
-function talosLayers(files: readonly Settings[]): readonly Layers[] {
-  const patches = files
-    .filter(({ isPatch }) => isPatch)
-    .filter((patch, i, all) => all.slice(0, i).every((earlier) => agree(earlier, patch)));
-  const machines = files.filter(({ isPatch }) => !isPatch);
-  return machines.length === 0 ? [patches] : machines.map((machine) => [machine, ...patches]);
+/**
+ * Each machine file with its patches, whose order is unknown. A patch that contradicts another patch, or a machine file in
+ * another folder, is not applied, so that `import` reports the conflict.
+ */
+function talosLayers(nodes: Nodes): readonly Layers[] {
+  // A file that names a member must not get the settings of the others, or pass its own on to them.
+  const files = [...nodes]
+    .flatMap(([node, own]) => own.map((file) => ({ node, file })))
+    .filter(({ file }) => file.usual === TALOS && !('name' in file.flags));
+  const machines = files.filter(({ file }) => !file.isPatch);
+  return (machines.length > 0 ? machines : files.slice(0, 1)).map((machine) => {
+    const layers = [machine.file];
+    for (const { node, file } of files.filter((each) => each.file.isPatch && each !== machine)) {
+      const isOwn = machine.node.startsWith(node);
+      if (!isOwn && machines.some((other) => other.node === node)) continue;
+      if (layers.every((layer) => (isOwn && !layer.isPatch) || agree(layer, file))) layers.push(file);
+    }
+    return layers;
+  });
 }
 
 function agree(one: Settings, other: Settings): boolean {

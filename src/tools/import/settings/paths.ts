@@ -1,9 +1,9 @@
 /*
- * What the paths of imported files say about how the files belong together. A *drop-in* is a file in config.yaml.d/, which K3s and
- * RKE2 read after their main file, config.yaml.
+ * Tells from the path of an imported file whether the file is in force. A *drop-in* is a file in config.yaml.d/, which K3s and RKE2
+ * read after their main file, config.yaml.
  */
 
-import { basename, dirname, relative, sep } from 'node:path';
+import { basename, dirname } from 'node:path';
 
 /** What the path of a drop-in adds to that of its main file. An editor may have appended .txt to the copy. */
 export const DROP_IN = /(?<=config\.yaml)\.d[\\/][^\\/]+\.ya?ml(?:\.txt)?$/i;
@@ -17,20 +17,4 @@ export function whyInactive(path: string, all: readonly string[]): string | unde
     return 'K3s and RKE2 read only .yaml and .yml files in this folder';
   const original = path.replace(BACKUP, '');
   return original !== path && all.includes(original) ? `a backup of ${basename(original)}` : undefined;
-}
-
-/** The words in the standard paths of K3s and RKE2, which are the same on every node. */
-const STANDARD_WORD = /^(?:etc|rancher|k3s|rke2|config|ya?ml|txt|systemd|system|server|service)$/i;
-
-/** Whether two paths differ only in standard words, as n1-config.yaml, n1/k3s.service and the drop-ins below n1/ do. */
-export function isOfSameNode(path: string, other: string): boolean {
-  const ownWords = (each: string): string =>
-    (each.replace(DROP_IN, '').match(/[\p{L}\d]+/gu) ?? []).filter((word) => !STANDARD_WORD.test(word)).join();
-  return ownWords(path) === ownWords(other);
-}
-
-/** How far one has to go up from a file's folder to reach a folder that also contains the other file. */
-export function levelsUp(file: string, other: string): number {
-  const steps = relative(dirname(file), other).split(sep);
-  return steps.filter((step) => step === '..').length;
 }

@@ -6,6 +6,7 @@ import { measuredMembers } from '../../../../src/tools/import/members.js';
 import type { ParsedInput } from '../../../../src/tools/import/parsed-input.js';
 import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
 import { measured } from '../../../measurements.js';
+import { imported } from '../imported.js';
 import { idOf, type PageOptions, page } from '../pages.js';
 import { type Probing, probedLines } from './probes.js';
 
@@ -102,5 +103,35 @@ describe('scrapes of real members with an RTT of 60 ms', () => {
     expect(connections.tls).toBe(kind === 'tls' ? '1.3' : 'off');
     expect(us.size).toBe(6);
     for (const trip of us.values()) expect(trip / 1000).toSatisfy((ms: number) => ms > 57 && ms < 69);
+  });
+});
+
+describe('a paste of only the histogram of peer RTTs', () => {
+  const probing = { tripMs: 20, connectionMs: 3 * 20 + 6, ageSec: 7200 };
+  const pasteOf = (...peers: string[]): string => `${peers.flatMap((peer) => probedLines(peer, probing)).join('\n')}\n`;
+  const list = ['a1', 'b2', 'c3']
+    .map((id) => `${id}, started, n-${id}, https://${id}:2380, https://${id}:2379, false\n`)
+    .join('');
+  const paste = pasteOf('b2', 'c3');
+
+  it.each<[string, Record<string, string>]>([
+    ['alone', { paste }],
+    ['with its heading', { paste: `# TYPE etcd_network_peer_round_trip_time_seconds histogram\n${paste}` }],
+    ['beside the member list', { paste, list }],
+    ['from each member', { x: paste, y: pasteOf('a1', 'c3'), z: pasteOf('a1', 'b2') }],
+  ])('gives three members and their RTTs, %s', (_, files) => {
+    const { members, knowledge } = imported(files);
+    expect(members).toHaveLength(3);
+    const trip = knowledge.find(({ setting, basis }) => setting.startsWith('RTT') && basis === 'derived')!;
+    expect(Number.parseFloat(trip.value)).toSatisfy(near(20));
+  });
+
+  it.each<[string, Record<string, string>]>([
+    ['may be that of two members', { paste: pasteOf('c3'), list }],
+    ['is that of a member with a whole scrape', { paste, list, scrape: page({ member: 'a' }) }],
+  ])('is reported as unused if it %s', (_, files) => {
+    const { members, accounts } = imported(files);
+    expect(members).toHaveLength(3);
+    expect(accounts[0]).toMatchObject({ told: [], unused: [expect.stringContaining('RTTs of a member')] });
   });
 });
