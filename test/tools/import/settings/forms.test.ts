@@ -19,6 +19,12 @@ const timeouts = (heartbeat: string, election: string) => ({
   'election-timeout': election,
 });
 
+const K3S_DEFAULTS = {
+  ...timeouts('500ms', '5000ms'),
+  'snapshot-count': 10_000,
+  'watch-progress-notify-interval': '5s',
+};
+
 const pod = (container: string) =>
   `apiVersion: v1\nkind: Pod\nmetadata:\n  name: etcd-a\nspec:\n  containers:\n${container}`;
 
@@ -163,7 +169,13 @@ describe('omitted timeouts get their defaults and are not marked as assumed', ()
   test.each([
     ['a manifest', pod('  - command: [etcd, --data-dir=/d]'), timeouts('100ms', '1s')],
     ['a configuration file', 'name: a\ndata-dir: /d\n', timeouts('100ms', '1s')],
-    ['K3s', 'cluster-init: true\n', timeouts('500ms', '5000ms')],
+    ['K3s', 'cluster-init: true\n', K3S_DEFAULTS],
+    ['RKE', 'services: { etcd: { extra_args: { log-level: warn } } }', timeouts('500ms', '5000ms')],
+    [
+      'Talos',
+      'machine: { type: controlplane }',
+      { ...timeouts('100ms', '1s'), 'watch-progress-notify-interval': '5s' },
+    ],
     [
       'kubeadm',
       'kind: ClusterConfiguration\nkubernetesVersion: v1.34.0\n',
@@ -189,7 +201,16 @@ test('a systemd unit is combined with its environment file and drop-ins', () => 
 test("K3s's longer default timeouts are marked as assumed unless its config.yaml is given", () => {
   const unit = '[Service]\nExecStart=/usr/local/bin/k3s server --cluster-init\n';
   expect(raftIn(unit)).toEqual(timeouts('500ms?', '5000ms?'));
-  expect(raftIn(unit, ['config.yaml', 'tls-san: [a]\n'])).toEqual(timeouts('500ms', '5000ms'));
+  expect(raftIn(unit, ['config.yaml', 'tls-san: [a]\n'])).toEqual(K3S_DEFAULTS);
+});
+
+test.each([
+  ['["--heartbeat-interval=300", "--election-timeout=3000"]', ''],
+  ['["--election-timeout", "3000"]', ', extraArgs: { heartbeat-interval: 300, election-timeout: 2000 }'],
+  ['["--heartbeat-interval=300", "--election-timeout", "3000", "--pre-vote"]', ''],
+])("k0s's rawArgs %s set flags, and win over its extraArgs", (rawArgs, more) => {
+  const file = `apiVersion: k0s.k0sproject.io/v1beta1\nkind: ClusterConfig\nspec: { storage: { etcd: { rawArgs: ${rawArgs}${more} } } }`;
+  expect(raftIn(file)).toMatchObject(timeouts('300ms', '3000ms'));
 });
 
 test('import ignores other flags if etcd is started with --config-file', () => {
