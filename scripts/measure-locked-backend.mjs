@@ -6,6 +6,7 @@
 
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../dist/tools/verify/real/clock.js';
 import { openConnection, openStream } from '../dist/tools/verify/real/etcd-grpc.js';
 import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
 import { freePorts, Processes, signalAndWait } from '../dist/tools/verify/real/processes.js';
@@ -118,9 +119,13 @@ for (const role of ['follower', 'leader']) {
       `${locked.pid}`,
     ]);
     for (const [name, prepare] of Object.entries(CALLS)) {
+      if (cluster.leader !== leader) {
+        console.error(`the leader has changed before the call "${name}", and is moved back`);
+        await until('a leader', () => cluster.leader !== undefined);
+        await cluster.leader.ask('MoveLeader', { targetID: leader.id });
+      }
       const call = await prepare({ locked, other });
       await sleep(300);
-      if (cluster.leader !== leader) throw new Error(`the leader has changed before the call "${name}"`);
       console.log([version, role, name, ...(await measure(call, locked))].join());
     }
     await signalAndWait(strace, 'SIGTERM');
