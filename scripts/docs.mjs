@@ -136,6 +136,7 @@ const PICTURES = { 'docs/images/round-trip-time.svg': distanceFigure, 'docs/imag
 /** Pages that list individual results and are stored next to their data. */
 const INDEXES = [
   'results/README.md',
+  'measurements/README.md',
   'measurements/missed-predictions.md',
   'measurements/whole-cluster/README.md',
   'scenarios/published/README.md',
