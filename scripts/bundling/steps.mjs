@@ -7,6 +7,8 @@ import { availableParallelism, totalmem } from 'node:os';
 
 /** The steps need about 2 GB when they run at once, and 1 GB when they do not. */
 const MIN_MEMORY_BYTES = 4e9;
+/** Only a step that hangs takes this long. */
+const STEP_TIMEOUT_MS = 3_600_000;
 /** A container's CPU limit, as a quota and a period. Node 20 does not count it in `availableParallelism`. */
 const CPU_LIMIT_FILE = '/sys/fs/cgroup/cpu.max';
 
@@ -40,7 +42,7 @@ export async function runSteps(commands, { cores, memoryBytes } = machineSize())
 async function runStep(command) {
   // Otherwise Vite parses every module that its configuration imports, only to warn. The page's configuration imports the whole simulator.
   const env = { ...process.env, VITE_CONFIG_NATIVE_IGNORE_WARNING: 'true' };
-  const child = spawn(command, { stdio: ['ignore', 'pipe', 'pipe'], shell: true, env });
+  const child = spawn(command, { stdio: ['ignore', 'pipe', 'pipe'], shell: true, env, timeout: STEP_TIMEOUT_MS });
   const chunks = [];
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => chunks.push(chunk));
   const [exitCode] = await once(child, 'close');
