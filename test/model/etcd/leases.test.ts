@@ -102,14 +102,11 @@ describe('a lease', () => {
 });
 
 describe('a lease renewal', () => {
-  const PREFILL = { cluster: { prefill: { size: '100MB', keys: 75_000 } }, costs: { copyUs: 40 } };
-
-  /** Whether a renewal is answered immediately if it is sent 0.1 s into a 3 s defragmentation of the leader. */
+  /** Whether a renewal is answered immediately while the leader takes 0.8 s to apply a put. Its backend is not locked meanwhile. */
   const renewal = (version: '3.4' | '3.5' | '3.6' | '3.7', patch?: number, { isKnown = true } = {}) => {
-    const cluster = TestCluster.settled({ version, cluster: { ...PREFILL.cluster, patch }, costs: PREFILL.costs });
+    const cluster = TestCluster.settled({ version, cluster: { patch }, costs: { applyUs: 800_000 } });
     const { leaseId: grantedId, client } = leased(cluster, 60);
     const leaseId = isKnown ? grantedId : grantedId + 1;
-    cluster.member('m1').maintenance!.defragment(() => {});
     cluster.send(cluster.client('m2'), put('a'));
     cluster.runFor(100_000);
     const { outcome, tookUs } = cluster.call(client, { kind: 'lease-keep-alive', leaseId }, 900_000);

@@ -121,15 +121,19 @@ it.each(['3.4', '3.6'] as const)(
   },
 );
 
-describe('a leader that resumes after a long pause', () => {
-  it('forwards its pending writes, even if peer messages are slow to process', () => {
-    const test = TestCluster.settled({ delay: '2.5ms', costs: { receiveUs: 50 } });
+describe('a leader that resumes after a pause', () => {
+  it.each([
+    ['3.6.17', 20, 'forwards', 'put'],
+    ['3.6.18', 4, 'forwards', 'put'],
+    ['3.6.18', 20, 'loses', undefined],
+  ] as const)('with etcd %s and a pause of %d s, %s its pending writes', (version, seconds, _, kind) => {
+    const test = TestCluster.settled({ version, delay: '2.5ms', costs: { receiveUs: 50 } });
     const client = test.client('m1');
     const wake = test.inject('pause', test.member('m1'));
     const writes = [1, 2, 3].map((i) => test.send(client, put(`k${i}`)));
-    test.runFor(20e6);
+    test.runFor(seconds * 1e6);
     wake();
     test.runFor(600_000);
-    expect(writes.map(({ outcome }) => outcome?.kind)).toEqual(['put', 'put', 'put']);
+    expect(writes.map(({ outcome }) => outcome?.kind)).toEqual([kind, kind, kind]);
   });
 });
