@@ -162,18 +162,22 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
 );
 
 describe.each(Object.entries(PARSERS))('the parser for %s', (_, { samples, parse }) => {
-  test.each(SEEDS)('accepts corrupted input or throws a user-facing error (seed %i)', async (seed) => {
-    const mutated = fc
-      .tuple(fc.constantFrom(...samples, ''), fc.array(mutation, { minLength: 1, maxLength: 3 }))
-      .map(([text, mutations]) => mutations.reduce((so, mutate) => mutate(so), text));
-    const any = fc.oneof({ weight: 5, arbitrary: mutated }, fc.string({ unit: 'binary' }));
-    const property = fc.asyncProperty(any, async (text) => {
-      try {
-        await parse(text);
-      } catch (error) {
-        if (!(error instanceof Error && FOR_USERS.has(error.name))) throw error;
-      }
-    });
-    await fc.assert(property, { seed, numRuns: 300 });
-  });
+  test.each(SEEDS)(
+    'accepts corrupted input or throws a user-facing error (seed %i)',
+    { tags: 'long' },
+    async (seed) => {
+      const mutated = fc
+        .tuple(fc.constantFrom(...samples, ''), fc.array(mutation, { minLength: 1, maxLength: 3 }))
+        .map(([text, mutations]) => mutations.reduce((so, mutate) => mutate(so), text));
+      const any = fc.oneof({ weight: 5, arbitrary: mutated }, fc.string({ unit: 'binary' }));
+      const property = fc.asyncProperty(any, async (text) => {
+        try {
+          await parse(text);
+        } catch (error) {
+          if (!(error instanceof Error && FOR_USERS.has(error.name))) throw error;
+        }
+      });
+      await fc.assert(property, { seed, numRuns: 300 });
+    },
+  );
 });

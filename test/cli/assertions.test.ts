@@ -154,7 +154,7 @@ describe('assertion results', () => {
     expect(stderr).toContain(why);
   });
 
-  test('an outage that outlasts the drill fails an upper bound on its duration', async () => {
+  test('an outage that outlasts the drill fails an upper bound on its duration', { tags: 'long' }, async () => {
     const noMajority = ['--set', 'cluster.members=2', '--failures', 'zone-gone', '--replications', '1'];
     const { exitCode, stderr } = await invoke(
       ...['drill', 'hello', ...noMajority, '--expect', 'drill.zone-gone.no_writes < 1h'],
@@ -168,7 +168,7 @@ describe('assertion results', () => {
 const commandsIn = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => line.startsWith('npx etcdsim ')).map((line) => line.slice('npx '.length));
 
-test('the example CI pipelines of docs/guides/ci.md pass', async () => {
+test('the example CI pipelines of docs/guides/ci.md pass', { tags: 'long' }, async () => {
   const folder = emptyFolder();
   cpSync('examples/ci', folder, { recursive: true });
   const read = (name: string) => parse(readFileSync(join(folder, name), 'utf8'));

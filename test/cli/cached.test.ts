@@ -75,7 +75,7 @@ describe('the cache on the command line', () => {
     expect(resultsIn(join(folder, 'cached'))).toEqual(resultsIn(join(folder, 'computed')));
   });
 
-  test('a sweep computes only the runs that are not cached', async () => {
+  test('a sweep computes only the runs that are not cached', { tags: 'long' }, async () => {
     const sweep = (delays: string, ...more: string[]) =>
       sameBytes('sweep', ...SHORT, '--vary', `${DELAY}=${delays}`, '--format', 'json', ...more);
     expect(await sweep('1ms,2ms', '--replications', '2')).toBeUndefined();
@@ -182,7 +182,7 @@ describe('the library', () => {
     expect(usage().entries).toBe(1);
   });
 
-  test('runs in a process that may not write files', () => {
+  test('runs in a process that may not write files', { tags: 'long' }, () => {
     const permission = process.allowedNodeEnvironmentFlags.has('--permission')
       ? 'permission'
       : 'experimental-permission';

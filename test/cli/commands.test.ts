@@ -104,7 +104,7 @@ test.each([
   [['check', '--runs', '1000000'], /^(no violation in \d+ runs? of .*|no run, so nothing was checked)$/m],
   [['check', '--mutant', 'all'], /^mutant /],
   [['atlas', '--replications', '20'], /^members /],
-])('an interrupted %j prints its partial results and exits with 130', async (command, shown) => {
+])('an interrupted %j prints its partial results and exits with 130', { tags: 'long' }, async (command, shown) => {
   const out = command[0] === 'check' ? ['--out', emptyFolder()] : [];
   const { exitCode, stdout } = await interrupt(...command, ...out);
   expect(exitCode).toBe(130);
@@ -233,7 +233,7 @@ describe('sweep', () => {
     expect(difference).toMatchObject({ n: 1, ciLow: null, ciHigh: null });
   });
 
-  test('stdout and the result files are identical with one worker and with two', async () => {
+  test('stdout and the result files are identical with one worker and with two', { tags: 'long' }, async () => {
     const [one, two] = [join(emptyFolder(), 'one'), join(emptyFolder(), 'two')];
     const first = await invoke(...SWEEP, '--format', 'json', '--jobs', '1', '--out', one);
     const second = await invoke(...SWEEP, '--format', 'json', '--jobs', '2', '--out', two);
@@ -254,7 +254,7 @@ describe('sweep', () => {
     expect(resultsIn(two)).toEqual(resultsIn(one));
   });
 
-  test('the shards together contain exactly the runs of the whole sweep', async () => {
+  test('the shards together contain exactly the runs of the whole sweep', { tags: 'long' }, async () => {
     const folder = emptyFolder();
     for (const shard of ['1/2', '2/2']) {
       await invoke(...SWEEP, '--jobs', '1', '--shard', shard, '--out', join(folder, shard.slice(0, 1)));

@@ -14,7 +14,9 @@ async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await new Promise((resume) => setTimeout(resume, 10));
 }
 
-test('a running sweep locks its folder against other sweeps until its process is killed', async () => {
+test('a running sweep locks its folder against other sweeps until its process is killed', {
+  tags: 'long',
+}, async () => {
   const folder = join(emptyFolder(), 'sweep');
   const { child, ended } = start([...SWEEP, '--replications', '100000', '--out', folder]);
   await until(() => existsSync(join(folder, 'cells.jsonl')) || child.exitCode !== null);

@@ -27,14 +27,16 @@ function balancer(pick: string, file = join(emptyFolder(), 'mine.mjs')): string 
 }
 
 describe('a finished sweep', () => {
-  test('is unchanged after a sweep with a broken balancer', async () => {
+  test('is unchanged after a sweep with a broken balancer', { tags: 'long' }, async () => {
     const { out, before } = await finishedSweep();
     expect(await sweep(out, '--balancer', balancer('redy[0]'))).toMatchObject({ exitCode: 2 });
     expect(contentOf(out)).toEqual(before);
     expect(existsSync(join(out, 'unfinished-sweep'))).toBe(false);
   });
 
-  test('is unchanged after a sweep that fails halfway, and the corrected command replaces it', async () => {
+  test('is unchanged after a sweep that fails halfway, and the corrected command replaces it', {
+    tags: 'long',
+  }, async () => {
     const { out, before } = await finishedSweep();
     expect(await sweep(out, '--vary', `balancer=round-robin,${balancer('redy[0]')}`)).toMatchObject({ exitCode: 2 });
     expect(contentOf(out)).toEqual(before);

@@ -7,26 +7,30 @@ import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.js';
 
 /* Behaviour that needs a separate process: signals, pipes and exit codes. These tests run the built program; npm test builds it first. */
 
-test.runIf(IS_POSIX)('an interrupted sweep saves its finished runs, and --resume completes it', async () => {
-  const out = join(emptyFolder(), 'sweep');
-  const journal = join(out, 'cells.jsonl');
-  const command = ['sweep', 'hello', '--set', 'workload.count=800', '--replications', '12', '--format', 'csv'];
-  const { child, ended } = start([...command, '--jobs', '2', '--out', out]);
-  const doneSoFar = () => (existsSync(journal) ? readFileSync(journal, 'utf8').split('"index"').length - 1 : 0);
-  while (doneSoFar() < 2 && child.exitCode === null) await new Promise((resume) => setTimeout(resume, 5));
-  child.kill('SIGINT');
-  const interrupted = await ended;
-  expect(interrupted).toMatchObject({ exitCode: 130, stdout: '' });
-  expect(interrupted.stderr).toMatch(/interrupted: \d+ of 12 runs done, saved in .*; continue with --resume/);
-  expect(existsSync(join(out, 'sweep.csv'))).toBe(false);
-  const kept = doneSoFar();
-  expect(kept).toBeGreaterThanOrEqual(2);
-  expect(kept).toBeLessThan(12);
-  const resumed = await invokeBuilt([...command, '--jobs', '2', '--out', out, '--resume']);
-  expect(resumed.exitCode).toBe(0);
-  expect(resumed.stdout).toBe(readFileSync(join(out, 'sweep.csv'), 'utf8'));
-  expect((await invoke(...command, '--jobs', '1')).stdout).toBe(resumed.stdout);
-});
+test.runIf(IS_POSIX)(
+  'an interrupted sweep saves its finished runs, and --resume completes it',
+  { tags: 'long' },
+  async () => {
+    const out = join(emptyFolder(), 'sweep');
+    const journal = join(out, 'cells.jsonl');
+    const command = ['sweep', 'hello', '--set', 'workload.count=800', '--replications', '12', '--format', 'csv'];
+    const { child, ended } = start([...command, '--jobs', '2', '--out', out]);
+    const doneSoFar = () => (existsSync(journal) ? readFileSync(journal, 'utf8').split('"index"').length - 1 : 0);
+    while (doneSoFar() < 2 && child.exitCode === null) await new Promise((resume) => setTimeout(resume, 5));
+    child.kill('SIGINT');
+    const interrupted = await ended;
+    expect(interrupted).toMatchObject({ exitCode: 130, stdout: '' });
+    expect(interrupted.stderr).toMatch(/interrupted: \d+ of 12 runs done, saved in .*; continue with --resume/);
+    expect(existsSync(join(out, 'sweep.csv'))).toBe(false);
+    const kept = doneSoFar();
+    expect(kept).toBeGreaterThanOrEqual(2);
+    expect(kept).toBeLessThan(12);
+    const resumed = await invokeBuilt([...command, '--jobs', '2', '--out', out, '--resume']);
+    expect(resumed.exitCode).toBe(0);
+    expect(resumed.stdout).toBe(readFileSync(join(out, 'sweep.csv'), 'utf8'));
+    expect((await invoke(...command, '--jobs', '1')).stdout).toBe(resumed.stdout);
+  },
+);
 
 test.runIf(IS_POSIX)('an interrupted run exits with 130 and writes nothing', async () => {
   const out = join(emptyFolder(), 'run');

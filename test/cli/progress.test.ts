@@ -63,15 +63,19 @@ test.each([
     /5 members, leader crash: time without writes [\d.]+ s, from one run/,
   ],
   ['advise', '--goal outage --set cluster.members=1', /as it is, in 3 runs of .*: stable leader, 0 of 90 requests/],
-])('%s %s shows interim results only on a terminal, without changing stdout', async (command, flags, line) => {
-  const args = [command, ...SHORT, ...flags.split(' ')];
-  // Speed up the clock, so that the work lasts long enough even on a fast machine.
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  const clock = setInterval(() => vi.advanceTimersByTime(1000), 1);
-  const onTerminal = await invoke(...args).finally(() => clearInterval(clock));
-  vi.useRealTimers();
-  process.stderr.isTTY = false;
-  const piped = await invoke(...args);
-  expect(onTerminal.stderr).toMatch(line);
-  expect(piped).toEqual({ exitCode: 0, stdout: onTerminal.stdout, stderr: '' });
-});
+])(
+  '%s %s shows interim results only on a terminal, without changing stdout',
+  { tags: 'long' },
+  async (command, flags, line) => {
+    const args = [command, ...SHORT, ...flags.split(' ')];
+    // Speed up the clock, so that the work lasts long enough even on a fast machine.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const clock = setInterval(() => vi.advanceTimersByTime(1000), 1);
+    const onTerminal = await invoke(...args).finally(() => clearInterval(clock));
+    vi.useRealTimers();
+    process.stderr.isTTY = false;
+    const piped = await invoke(...args);
+    expect(onTerminal.stderr).toMatch(line);
+    expect(piped).toEqual({ exitCode: 0, stdout: onTerminal.stdout, stderr: '' });
+  },
+);

@@ -96,7 +96,7 @@ describe('writing to a named pipe', { tags: 'bash' }, () => {
     await Promise.all([writeWhole(pipe, [LONG, LONG, LONG]), once(reader, 'close')]);
   });
 
-  test('can be interrupted with Ctrl-C while there is no reader', async () => {
+  test('can be interrupted with Ctrl-C while there is no reader', { tags: 'long' }, async () => {
     const pipe = makePipe();
     const { child, ended } = start(['playground', '--out', pipe]);
     await once(child.stderr, 'data');
@@ -125,7 +125,7 @@ describe('writing to an inherited file descriptor', { tags: 'bash' }, () => {
     expect([text.slice(0, 22), text.slice(-7)]).toEqual(['before\n<!doctype html>', '\nafter\n']);
   });
 
-  test('treats a link to stdout like the file name -', async () => {
+  test('treats a link to stdout like the file name -', { tags: 'long' }, async () => {
     const folder = emptyFolder();
     symlinkSync('/proc/self/fd/1', join(folder, 'out'));
     if (!existsSync('/proc/self/fd')) return;

@@ -20,7 +20,15 @@ const SPELLED_OUT: Readonly<Record<string, string>> = {
 
 const snapshotOf = (release: string) => new URL(`${release}/shipped.json.gz`, import.meta.url);
 
-function meaningOf(text: string) {
+/** Most releases have the same text, and a large sweep is slow to parse. */
+const meanings = new Map<string, object>();
+
+function meaningOf(text: string): object {
+  if (!meanings.has(text)) meanings.set(text, parsedMeaningOf(text));
+  return meanings.get(text)!;
+}
+
+function parsedMeaningOf(text: string): object {
   const parsed = parseScenario(text, 'shipped.yaml');
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   return { ...parsed.scenario, description: '' };

@@ -21,7 +21,9 @@ function outcomes(release: { release?: '3.6' }, mutant?: string): Set<string> {
   return new Set(runs.flatMap(({ violation, known }) => violation?.property ?? (known ? 'known' : [])));
 }
 
-test("a resumed leader that revokes a healthy lease counts as known behaviour only with etcd's guard in place", () => {
+test("a resumed leader that revokes a healthy lease counts as known behaviour only with etcd's guard in place", {
+  tags: 'long',
+}, () => {
   expect(outcomes({})).toEqual(new Set());
   expect(outcomes({ release: '3.6' })).toEqual(new Set(['known']));
   expect(outcomes({ release: '3.6' }, 'stale-leader-revokes-leases')).toEqual(new Set(['Lease Lives Its Time']));

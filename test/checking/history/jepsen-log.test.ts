@@ -79,7 +79,7 @@ describe('checking a Jepsen log', () => {
     (content) => expect(() => readHistory(content)).toThrow('use history.txt'),
   );
 
-  it('gives a short explanation of a stale read in a long history', () => {
+  it('gives a short explanation of a stale read in a long history', { tags: 'long' }, () => {
     const writes = Array.from({ length: 300 }, (_, i) => `0 :invoke :write ${i % 5}\n0 :ok :write ${i % 5}\n`);
     const { explanation } = judgeRegisters(readJepsenLog(`${writes.join('')}1 :invoke :read nil\n1 :ok :read 3`));
     const lines = explanationText(explanation!, 'line').split('\n');

@@ -75,7 +75,7 @@ describe('--report', () => {
     expect(metricsOf(content, 0)).toEqual(JSON.parse(stdout).metrics);
   });
 
-  test('names a plug-in that cannot be embedded, and omits the runs', async () => {
+  test('names a plug-in that cannot be embedded, and omits the runs', { tags: 'long' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'plug-in.html');
     writeFileSync(join(folder, 'delay.js'), 'export const first = 0;\n');
@@ -88,7 +88,7 @@ describe('--report', () => {
     expect(section).toContain('sticky-balancer.js');
   });
 
-  test('names the violated property of a counterexample', async () => {
+  test('names the violated property of a counterexample', { tags: 'long' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);

@@ -98,7 +98,7 @@ describe("a plug-in's modules", () => {
     }
   });
 
-  test('are garbage-collected after use', () => {
+  test('are garbage-collected after use', { tags: 'long' }, () => {
     const folder = writeFiles(emptyFolder(), main('export const table = new Array(2 ** 17).fill(0.5);'));
     const program = `const { loadPlugIns } = require(${JSON.stringify(join(process.cwd(), 'dist/program/library.cjs'))});
       (async () => { for (let i = 0; i < 300; i++) await loadPlugIns(['main.mjs']); })();`;

@@ -193,7 +193,7 @@ describe('importing a scrape', () => {
     family('process_start_time_seconds', '1.7e+09'),
   ].join('');
 
-  it('detects truncation at any position', () => {
+  it('detects truncation at any position', { tags: 'long' }, () => {
     for (let length = whole.indexOf('\n'); length < whole.length - 1; length++) {
       let said: string;
       try {

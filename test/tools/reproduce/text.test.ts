@@ -69,7 +69,9 @@ describe('the stored results of reproduce', () => {
     ]);
   });
 
-  it('are printed within 100 columns, with validation first and passing rows hidden by default', () => {
+  it('are printed within 100 columns, with validation first and passing rows hidden by default', {
+    tags: 'long',
+  }, () => {
     const [brief, all] = [false, true].map((all) => reproduceText(outcomes, colors(false), { all }));
     expect([widest(brief!), widest(all!)].filter((columns) => columns > 100)).toEqual([]);
     const statuses = (text: string): readonly string[] => text.match(/(?<= {2})(ok|known|miss)$/gm) ?? [];

@@ -89,7 +89,7 @@ test('slow disks on all members are one cause, but --explain and the library tes
   expect(explainRun(parseScenario(text), { cache: false, budget: 1e7 }).causes).toHaveLength(4);
 });
 
-test('the verdict can name a plug-in fault as the cause', async () => {
+test('the verdict can name a plug-in fault as the cause', { tags: 'long' }, async () => {
   const file = written(TEXT.replace('action: crash', 'action: flapping, period: 1500ms, times: 1'));
   const { stdout } = await invoke('run', file, '--fault', 'examples/flapping-fault.js', '--jobs', '1');
   expect(plain(stdout)).toMatch(/"flapping" on m1 \(1 to 4 s\) caused/);
@@ -101,7 +101,7 @@ test('a run with an outage explains both longest_gap and no_writes', async () =>
 });
 
 test('the verdict on a failed assertion appears only once if stderr is redirected to stdout', {
-  tags: 'bash',
+  tags: ['bash', 'long'],
 }, async () => {
   const { stdout } = await inShell(`etcdsim run ${written()} --expect 'errors = 0' --jobs 1 2>&1`);
   expect(stdout).toContain('failed: errors = 0');

@@ -72,55 +72,59 @@ describe('stores that share a history', () => {
     count: fc.integer({ min: 1, max: 12 }),
   });
 
-  it.each(SEEDS)('behave like independent stores, even if some lag, restart or diverge (seed %i)', (seed) => {
-    const sometimes = new Sometimes('lagged', 'shared', 'went astray', 'left behind', 'old snapshot', 'joined again');
-    const log = fc.array(command, { minLength: 40, maxLength: 40 });
-    const run = fc.property(log, fc.array(step, { minLength: 25, maxLength: 25 }), (commands, steps) => {
-      const shared = new SharedHistory();
-      const start = (state?: { snapshot: StoreSnapshot; done: readonly Command[] }) => {
-        const store = new MvccStore(shared);
-        if (state !== undefined) store.restore(state.snapshot);
-        const done = [...(state?.done ?? [])];
-        return { store, done, alone: aloneAfter(done), saved: state };
-      };
-      const members = [start(), start(), start()];
-      for (const { kind, who, count } of steps) {
-        const member = members[who]!;
-        const other = members[(who + 1) % 3]!;
-        const { store, done, alone } = member;
-        const wasShared = historyOf(store) === historyOf(other.store);
-        const othersHistory = historyOf(other.store);
-        const apply = (next: Command): void => {
-          done.push(next);
-          expect(execute(store, next)).toEqual(execute(alone, next));
+  it.each(SEEDS)(
+    'behave like independent stores, even if some lag, restart or diverge (seed %i)',
+    { tags: 'long' },
+    (seed) => {
+      const sometimes = new Sometimes('lagged', 'shared', 'went astray', 'left behind', 'old snapshot', 'joined again');
+      const log = fc.array(command, { minLength: 40, maxLength: 40 });
+      const run = fc.property(log, fc.array(step, { minLength: 25, maxLength: 25 }), (commands, steps) => {
+        const shared = new SharedHistory();
+        const start = (state?: { snapshot: StoreSnapshot; done: readonly Command[] }) => {
+          const store = new MvccStore(shared);
+          if (state !== undefined) store.restore(state.snapshot);
+          const done = [...(state?.done ?? [])];
+          return { store, done, alone: aloneAfter(done), saved: state };
         };
-        if (kind === 'apply') for (const next of commands.slice(done.length, done.length + count)) apply(next);
-        else if (kind === 'stray') apply(cutShort(commands[done.length % 40]!) ?? commands[count]!);
-        else if (kind === 'snapshot') member.saved = { snapshot: store.snapshot(), done: [...done] };
-        else {
-          store.close();
-          const sent = { snapshot: other.store.snapshot(), done: [...other.done] };
-          members[who] = start({ restart: member.saved, install: sent, wipe: undefined }[kind]);
-          const { saved } = members[who];
-          sometimes.saw(
-            'old snapshot',
-            saved !== undefined && historyOf(members[who].store) !== saved.snapshot.history,
-          );
+        const members = [start(), start(), start()];
+        for (const { kind, who, count } of steps) {
+          const member = members[who]!;
+          const other = members[(who + 1) % 3]!;
+          const { store, done, alone } = member;
+          const wasShared = historyOf(store) === historyOf(other.store);
+          const othersHistory = historyOf(other.store);
+          const apply = (next: Command): void => {
+            done.push(next);
+            expect(execute(store, next)).toEqual(execute(alone, next));
+          };
+          if (kind === 'apply') for (const next of commands.slice(done.length, done.length + count)) apply(next);
+          else if (kind === 'stray') apply(cutShort(commands[done.length % 40]!) ?? commands[count]!);
+          else if (kind === 'snapshot') member.saved = { snapshot: store.snapshot(), done: [...done] };
+          else {
+            store.close();
+            const sent = { snapshot: other.store.snapshot(), done: [...other.done] };
+            members[who] = start({ restart: member.saved, install: sent, wipe: undefined }[kind]);
+            const { saved } = members[who];
+            sometimes.saw(
+              'old snapshot',
+              saved !== undefined && historyOf(members[who].store) !== saved.snapshot.history,
+            );
+          }
+          for (const each of members) assert.equal(seenIn(each.store), seenIn(each.alone));
+          if (kind !== 'apply' && kind !== 'stray') continue;
+          const isShared = historyOf(store) === historyOf(other.store);
+          sometimes.saw('shared', isShared && store.compactRevision > 0);
+          sometimes.saw('lagged', isShared && store.compactRevision < other.store.compactRevision);
+          sometimes.saw('went astray', kind === 'stray' && wasShared && !isShared);
+          sometimes.saw('left behind', historyOf(other.store) !== othersHistory);
+          sometimes.saw('joined again', !wasShared && isShared);
         }
-        for (const each of members) assert.equal(seenIn(each.store), seenIn(each.alone));
-        if (kind !== 'apply' && kind !== 'stray') continue;
-        const isShared = historyOf(store) === historyOf(other.store);
-        sometimes.saw('shared', isShared && store.compactRevision > 0);
-        sometimes.saw('lagged', isShared && store.compactRevision < other.store.compactRevision);
-        sometimes.saw('went astray', kind === 'stray' && wasShared && !isShared);
-        sometimes.saw('left behind', historyOf(other.store) !== othersHistory);
-        sometimes.saw('joined again', !wasShared && isShared);
-      }
-      for (const { store, alone } of members) assert.equal(store.hash(), alone.hash());
-    });
-    fc.assert(run, { seed, numRuns: 200 });
-    expect(sometimes.missing()).toEqual([]);
-  });
+        for (const { store, alone } of members) assert.equal(store.hash(), alone.hash());
+      });
+      fc.assert(run, { seed, numRuns: 200 });
+      expect(sometimes.missing()).toEqual([]);
+    },
+  );
 
   /** Drops a transaction's last operation, so that a store makes only some of the writes that the other stores make. */
   function cutShort(command: Command): Command | undefined {

@@ -146,118 +146,122 @@ const watchStep = fc.oneof(
 );
 
 describe('every watcher', () => {
-  it.each(SEEDS)('receives each matching event once, in order, and in whole revisions (seed %i)', (seed) => {
-    const sometimes = new Sometimes(
-      'several events in a revision',
-      'created from history',
-      'created in the future',
-      'served by a sync',
-      'canceled by compaction',
-      'canceled by compaction after a jump',
-      'canceled by the client',
-      'served after a jump',
-      'progress',
-      'progress withheld',
-      'two watchers of one event',
-    );
-    const run = fc.property(
-      fc.constantFrom('at-once' as const, 'later' as const),
-      fc.array(watchStep, { maxLength: 60, size: 'max' }),
-      fc.array(key, { minLength: 1, maxLength: 3 }),
-      (replay, steps, lastKeys) => {
-        const watched = new WatchedStore(replay);
-        const { hub, store, watches } = watched;
-        const counts = () => watches.map((watch) => watch.received.length);
-        for (const step of steps) {
-          const before = counts();
-          switch (step.kind) {
-            case 'write': {
-              const events = watched.write(step.request);
-              const served = watches.filter((watch, i) => watch.received.length > before[i]!);
-              sometimes.saw('two watchers of one event', events.length === 1 && served.length > 1);
-              break;
+  it.each(SEEDS)(
+    'receives each matching event once, in order, and in whole revisions (seed %i)',
+    { tags: 'long' },
+    (seed) => {
+      const sometimes = new Sometimes(
+        'several events in a revision',
+        'created from history',
+        'created in the future',
+        'served by a sync',
+        'canceled by compaction',
+        'canceled by compaction after a jump',
+        'canceled by the client',
+        'served after a jump',
+        'progress',
+        'progress withheld',
+        'two watchers of one event',
+      );
+      const run = fc.property(
+        fc.constantFrom('at-once' as const, 'later' as const),
+        fc.array(watchStep, { maxLength: 60, size: 'max' }),
+        fc.array(key, { minLength: 1, maxLength: 3 }),
+        (replay, steps, lastKeys) => {
+          const watched = new WatchedStore(replay);
+          const { hub, store, watches } = watched;
+          const counts = () => watches.map((watch) => watch.received.length);
+          for (const step of steps) {
+            const before = counts();
+            switch (step.kind) {
+              case 'write': {
+                const events = watched.write(step.request);
+                const served = watches.filter((watch, i) => watch.received.length > before[i]!);
+                sometimes.saw('two watchers of one event', events.length === 1 && served.length > 1);
+                break;
+              }
+              case 'create': {
+                const { streamId, range, previousKv, progressNotify } = step;
+                const startRevision = revisionOf(step.startShare, store.revision + 2);
+                sometimes.saw('created in the future', startRevision > store.revision + 1);
+                const watchId = watches.length;
+                const watch = watched.create(streamId, {
+                  watchId,
+                  ...range,
+                  startRevision,
+                  previousKv,
+                  progressNotify,
+                });
+                sometimes.saw('created from history', watch.received.length > 0);
+                break;
+              }
+              case 'cancel': {
+                const watch = watches[step.which];
+                if (watch === undefined) break;
+                const wasOpen = watch.open;
+                hub.cancel(watch.streamId, watch.create.watchId);
+                expect(watch.open).toBe(false);
+                sometimes.saw('canceled by the client', wasOpen && watch.canceled?.reason === '');
+                break;
+              }
+              case 'close':
+                watched.closeStream(step.streamId);
+                break;
+              case 'compact':
+                store.compact(revisionOf(step.share, store.revision));
+                break;
+              case 'sync':
+                expect(hub.sync()).toBe(0);
+                sometimes.saw(
+                  'served by a sync',
+                  counts().some((count, i) => count > before[i]!),
+                );
+                break;
+              case 'progress':
+                sometimes.saw(hub.progress(step.streamId) ? 'progress' : 'progress withheld');
+                break;
+              case 'tick':
+                hub.progressTick(step.streamId);
+                break;
+              case 'jump': {
+                const open = watches.filter((watch) => watch.open);
+                watched.jump(step.requests, revisionOf(step.share, store.revision + step.requests.length));
+                sometimes.saw(
+                  'served after a jump',
+                  counts().some((count, i) => count > before[i]!),
+                );
+                sometimes.saw(
+                  'canceled by compaction after a jump',
+                  open.some((watch) => !watch.open),
+                );
+                break;
+              }
             }
-            case 'create': {
-              const { streamId, range, previousKv, progressNotify } = step;
-              const startRevision = revisionOf(step.startShare, store.revision + 2);
-              sometimes.saw('created in the future', startRevision > store.revision + 1);
-              const watchId = watches.length;
-              const watch = watched.create(streamId, {
-                watchId,
-                ...range,
-                startRevision,
-                previousKv,
-                progressNotify,
-              });
-              sometimes.saw('created from history', watch.received.length > 0);
-              break;
-            }
-            case 'cancel': {
-              const watch = watches[step.which];
-              if (watch === undefined) break;
-              const wasOpen = watch.open;
-              hub.cancel(watch.streamId, watch.create.watchId);
-              expect(watch.open).toBe(false);
-              sometimes.saw('canceled by the client', wasOpen && watch.canceled?.reason === '');
-              break;
-            }
-            case 'close':
-              watched.closeStream(step.streamId);
-              break;
-            case 'compact':
-              store.compact(revisionOf(step.share, store.revision));
-              break;
-            case 'sync':
-              expect(hub.sync()).toBe(0);
-              sometimes.saw(
-                'served by a sync',
-                counts().some((count, i) => count > before[i]!),
-              );
-              break;
-            case 'progress':
-              sometimes.saw(hub.progress(step.streamId) ? 'progress' : 'progress withheld');
-              break;
-            case 'tick':
-              hub.progressTick(step.streamId);
-              break;
-            case 'jump': {
-              const open = watches.filter((watch) => watch.open);
-              watched.jump(step.requests, revisionOf(step.share, store.revision + step.requests.length));
-              sometimes.saw(
-                'served after a jump',
-                counts().some((count, i) => count > before[i]!),
-              );
-              sometimes.saw(
-                'canceled by compaction after a jump',
-                open.some((watch) => !watch.open),
-              );
-              break;
+            expect(watched.problems).toEqual([]);
+            if (hub.unsyncedCount > 0) continue;
+            for (const watch of watches) {
+              if (watch.open) expect(watch.received.length).toBe(watched.wanted(watch, store.revision).length);
             }
           }
+          hub.sync();
+          // Every watch that is still open must receive the next writes.
+          for (const last of lastKeys) watched.write(put(last));
           expect(watched.problems).toEqual([]);
-          if (hub.unsyncedCount > 0) continue;
           for (const watch of watches) {
+            const revisions = revisionsOf(watch.received);
+            sometimes.saw('several events in a revision', new Set(revisions).size < revisions.length);
+            sometimes.saw('canceled by compaction', (watch.canceled?.compactRevision ?? 0) > 0);
             if (watch.open) expect(watch.received.length).toBe(watched.wanted(watch, store.revision).length);
+            else if ((watch.canceled?.compactRevision ?? 0) > 0) {
+              // The cancellation was justified: the watch needed revisions that had been compacted.
+              expect(watch.start).toBeLessThan(watch.canceled!.compactRevision);
+            }
           }
-        }
-        hub.sync();
-        // Every watch that is still open must receive the next writes.
-        for (const last of lastKeys) watched.write(put(last));
-        expect(watched.problems).toEqual([]);
-        for (const watch of watches) {
-          const revisions = revisionsOf(watch.received);
-          sometimes.saw('several events in a revision', new Set(revisions).size < revisions.length);
-          sometimes.saw('canceled by compaction', (watch.canceled?.compactRevision ?? 0) > 0);
-          if (watch.open) expect(watch.received.length).toBe(watched.wanted(watch, store.revision).length);
-          else if ((watch.canceled?.compactRevision ?? 0) > 0) {
-            // The cancellation was justified: the watch needed revisions that had been compacted.
-            expect(watch.start).toBeLessThan(watch.canceled!.compactRevision);
-          }
-        }
-        expect(hub.watcherCount).toBe(watches.filter((watch) => watch.open).length);
-      },
-    );
-    fc.assert(run, { seed, numRuns: 250 });
-    expect(sometimes.missing()).toEqual([]);
-  });
+          expect(hub.watcherCount).toBe(watches.filter((watch) => watch.open).length);
+        },
+      );
+      fc.assert(run, { seed, numRuns: 250 });
+      expect(sometimes.missing()).toEqual([]);
+    },
+  );
 });
