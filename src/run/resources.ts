@@ -8,6 +8,7 @@
 import { optionValues } from '../engine/index.js';
 import { readDuration } from '../engine/options/units.js';
 import { CLIENT_ERRORS, ETCD_ERRORS } from '../model/api/index.js';
+import { builtInWorkload } from '../scenario/built-ins.js';
 import { type Changes, changesForAllMembers, type Document, pathsWithKey, valuesIn } from '../scenario/change.js';
 import { demandOf } from '../scenario/demand.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
@@ -362,8 +363,8 @@ const load: Resource = {
   noun: 'the load',
   isLastResort: true,
   steps({ scenario }) {
-    const { kind, options } = scenario.workload;
-    const declared = SHIPPED_CHOICES.workloads.find(({ name }) => name === kind)?.options;
+    const { options } = scenario.workload;
+    const declared = builtInWorkload(scenario.workload)?.options;
     const { load: factor, clients }: Document = declared ? optionValues(declared, options) : {};
 
     // Only open-loop request streams have `waitingBytes`. Their rates are scaled if there is no load factor or number of clients.

@@ -5,8 +5,9 @@
  * Example: `{"t0": 1.5, "t1": 1.52, "c": 3, "m": "Range", "key": "/registry/pods/"}` is a Range by client 3, from 1.5 to 1.52 s.
  */
 
-import { type TraceRecord, workloads } from '../model/workload/index.js';
+import type { TraceRecord } from '../model/workload/index.js';
 import { isUnknownRequest } from '../model/workload/trace-replay/recorded-request.js';
+import { builtInWorkload } from '../scenario/built-ins.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import { jsonProblem } from '../words/json-problem.js';
 
@@ -30,7 +31,7 @@ export function withRecording(
   read: (file: string) => readonly TraceRecord[],
 ): ResolvedScenario {
   const { workload } = scenario;
-  const declared = workloads.find(({ kind }) => kind === workload.kind)?.options ?? {};
+  const declared = builtInWorkload(workload)?.options ?? {};
   const fileOption = Object.entries(declared).find(
     ([, option]) => option.type === 'file' && option.holds === 'recording',
   );

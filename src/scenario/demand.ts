@@ -6,9 +6,9 @@
  */
 
 import { type OptionValues, optionValues } from '../engine/index.js';
-import { workloads } from '../model/workload/index.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { OPERATIONS } from '../model/workload/mixed/operations.js';
+import { builtInWorkload } from './built-ins.js';
 import type { ResolvedScenario } from './config.js';
 import type { KeyPath } from './path.js';
 
@@ -113,7 +113,7 @@ export interface WorkloadDemand {
 
 /** What a scenario's workload asks for. Nothing is known of plug-ins and recordings. */
 export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand {
-  const declared = workloads.find(({ kind }) => kind === workload.kind)?.options;
+  const declared = builtInWorkload(workload)?.options;
   const values = (declared ? optionValues(declared, workload.options) : {}) as LoadOptions & Partial<BenchmarkOptions>;
   const compactionSec = seconds(values.compactionIntervalUs || values.compactIntervalUs || undefined);
   const load = (path: KeyPath, options: LoadOptions): Demand =>

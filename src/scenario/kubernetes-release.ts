@@ -1,10 +1,10 @@
 import { readValue } from '../engine/index.js';
-import { SHIPPED_CHOICES } from './choices.js';
+import { builtInWorkload } from './built-ins.js';
 import type { ResolvedScenario } from './config.js';
 
 /** The Kubernetes version that the workload simulates, such as `1.20`; undefined for a workload that has no release. */
 export function kubernetesVersion({ workload }: ResolvedScenario): string | undefined {
-  const declared = SHIPPED_CHOICES.workloads.find(({ name }) => name === workload.kind)?.options?.['version'];
+  const declared = builtInWorkload(workload)?.options?.['version'];
   return declared && `${readValue(declared, workload.options['version'] ?? declared.default).value}`;
 }
 

@@ -12,7 +12,7 @@ import { groupBy, optionValues } from '../engine/index.js';
 import { pickFirst } from '../model/client/balancers/pick-first.js';
 import type { FaultConfig } from '../model/faults/config.js';
 import type { HostConfig } from '../model/network/types.js';
-import { workloads } from '../model/workload/index.js';
+import { builtInWorkload } from './built-ins.js';
 import type { ResolvedScenario } from './config.js';
 import { apiserverHosts, zoneAround } from './placement.js';
 import { votersOf } from './voters.js';
@@ -28,7 +28,7 @@ export function kindsByPlacement(scenario: ResolvedScenario): MemberKinds {
 /** The kinds in a run of the scenario. A fault, the workload or the client's endpoints may also single a member out. */
 export function kindsInRun(scenario: ResolvedScenario): MemberKinds {
   const { faults, client, workload } = scenario;
-  const declared = workloads.find(({ kind }) => kind === workload.kind);
+  const declared = builtInWorkload(workload);
   const hasOneSender = declared?.usesOneClientHost?.(optionValues(declared.options ?? {}, workload.options));
   const mentions = {
     faults: faults.map((fault) => [targetsOf(fault, scenario), fault.options]),

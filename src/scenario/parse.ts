@@ -15,6 +15,7 @@
 
 import { inCurrentForm } from '../compat/scenario.js';
 import { choosesBalancer, foreignOption, withoutForeignOptions } from './balancer-options.js';
+import { withHiddenBuiltIns } from './built-ins.js';
 import { checkMemory } from './check-memory.js';
 import { checkData } from './checks.js';
 import { SHIPPED_CHOICES } from './choices.js';
@@ -109,7 +110,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   }
 
   // 5. Resolve the scenario. Only then can its need for memory be estimated.
-  const scenario = resolve(file, sweep);
+  const scenario = resolve(withHiddenBuiltIns(file, choices), sweep);
   // If only the cells run, a warning that the sweep checks in every cell counts only if the sweep has found it too.
   const isCheckedInCells = ({ isDisabled, isCorrected }: Problem) => runsOnlyCells && (isDisabled || isCorrected);
   const isFixed = (problem: Problem) =>

@@ -17,9 +17,9 @@ import { type Prefill, prefillOf } from '../model/etcd/database/prefill.js';
 import { STOCK_ETCD } from '../model/etcd/variant.js';
 import type { FaultConfig } from '../model/faults/config.js';
 import type { WorkloadConfig } from '../model/workload/config.js';
-import { workloads } from '../model/workload/index.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { USUAL_FREE_RATIO, usualObjects } from '../model/workload/kubernetes/usual-objects.js';
+import { builtInWorkload } from './built-ins.js';
 import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.js';
 import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.js';
 import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.js';
@@ -189,7 +189,7 @@ function resolveClient(file: ScenarioFile): ClientConfig {
 function resolveClientRelease({ client, cluster, workload }: ScenarioFile): ClientConfig['release'] {
   if (client.version !== undefined) return clientRelease(client.version, client.patch);
 
-  const declared = workloads.find(({ kind }) => kind === workload.kind);
+  const declared = builtInWorkload(workload);
   const ofWorkload = declared?.clientVersion?.(optionValues(declared.options ?? {}, workload.options));
   const { version, patch } = ofWorkload ?? cluster;
   return clientRelease(version, client.patch ?? patch);

@@ -13,6 +13,8 @@ export interface FaultConfig {
   readonly everyUs: number;
   /** Name in `faults/index.ts`. */
   readonly action: string;
+  /** Set if a plug-in has this name, and so does a built-in fault. */
+  readonly hidesBuiltIn?: boolean;
   readonly target: FaultTarget;
   /** If the scenario lists several targets: those after the first. */
   readonly otherTargets?: readonly FaultTarget[];

@@ -6,6 +6,8 @@ export interface WorkloadConfig {
   readonly kind: string;
   /** Name of the workload, if it comes from a plug-in. */
   readonly name?: string;
+  /** Set if a plug-in has this name, and so does a built-in workload. */
+  readonly hidesBuiltIn?: boolean;
   readonly options: WrittenOptions;
   /** Content of the file that the options name. The command line fills it in, since the model reads no files. */
   readonly recording?: readonly TraceRecord[];

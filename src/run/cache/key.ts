@@ -29,7 +29,7 @@ export interface CacheKey {
 }
 
 /** The workloads and balancers that ship. The files that their options name are read before a run, so the key has their content. */
-const CHOICES_WITH_LOADED_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
+const CHOICES_WITH_LOADED_FILES: readonly NamedOptions[] = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers];
 
 /** The cache key: 64 hexadecimal digits. Undefined if the result must not be cached. */
 export function keyOf({ scenario, model, replication, collector, plugIns }: CacheKey): string | undefined {
@@ -86,12 +86,13 @@ function normalized(scenario: ResolvedScenario, choices: Choices): object {
  * @param choice the name of the one that the scenario chose
  */
 function canonicalOptions(among: readonly NamedOptions[], choice: string, written: WrittenOptions): object {
-  const declared = among.find(({ name }) => name === choice)?.options;
+  const chosen = among.find(({ name }) => name === choice);
+  const declared = chosen?.options;
   if (declared === undefined) return { ...written };
 
   // A plug-in gets the path of a file and not its content, so its paths stay in the key.
   const values = optionValues(declared, written);
-  if (!CHOICES_WITH_LOADED_FILES.includes(choice)) return { ...values };
+  if (!CHOICES_WITH_LOADED_FILES.includes(chosen!)) return { ...values };
 
   // The content of these files is in the key already, so moving a file must not change the key.
   return Object.fromEntries(Object.entries(values).filter(([key]) => declared[key]?.type !== 'file'));

@@ -13,6 +13,7 @@
 import { optionValues, valueName } from '../../engine/index.js';
 import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.js';
 import { workloads } from '../../model/workload/index.js';
+import { builtInWorkload } from '../../scenario/built-ins.js';
 import { asSettings, type Changes } from '../../scenario/change.js';
 import {
   type Choices,
@@ -111,11 +112,12 @@ interface EndlessWorkload {
 }
 
 /** Makes a workload go on for as long as a run does, since failures need users who notice them. */
-function endlessWorkload({ kind, options }: WorkloadConfig): EndlessWorkload {
+function endlessWorkload(config: WorkloadConfig): EndlessWorkload {
+  const { kind, options } = config;
   if (kind === 'mixed') return withoutTemporaryStreams(options['streams'] as Readonly<Record<string, Stream>>);
 
   // A plug-in's workload is left as it is, since its options are unknown here.
-  const workload = workloads.find((each) => each.kind === kind);
+  const workload = builtInWorkload(config);
   if (workload === undefined) return { changes: {} };
   const isEndless = workload.isEndless?.(optionValues(workload.options ?? {}, options)) ?? false;
   if (isEndless && kind !== 'idle') return { changes: {} };
@@ -165,10 +167,10 @@ const LOAD_OPTIONS: Readonly<Record<string, readonly string[]>> = {
 const PROBE_RATES = ['updates', 'lists', 'gets'];
 
 /** The settings that double a workload's load, for the drill that does so. Undefined if it cannot be scaled. */
-export function doubledLoad({ kind, options }: WorkloadConfig): Changes | undefined {
+export function doubledLoad({ kind, options, hidesBuiltIn }: WorkloadConfig): Changes | undefined {
   const names = LOAD_OPTIONS[kind];
   // A plug-in's workload may have options that only it knows.
-  if (names === undefined) return undefined;
+  if (names === undefined || hidesBuiltIn) return undefined;
   const declared = workloads.find((each) => each.kind === kind)?.options ?? {};
   const values: Readonly<Record<string, unknown>> = optionValues(declared, options);
 

@@ -8,7 +8,7 @@
  */
 
 import { optionValues } from '../../engine/index.js';
-import { workloads } from '../../model/workload/index.js';
+import { builtInWorkload } from '../../scenario/built-ins.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Collector } from '../jobs/simulate.js';
 import { metricsCollector, type ProbedRun } from '../measuring/probes/index.js';
@@ -57,9 +57,9 @@ export function untilFailedCollector(assertions: readonly Assertion[]): Collecto
   };
 }
 
-function hasFixedRate({ workload: { kind, options } }: ResolvedScenario): boolean {
-  const workload = workloads.find((each) => each.kind === kind);
-  return workload?.hasFixedRate?.(optionValues(workload.options ?? {}, options)) ?? false;
+function hasFixedRate({ workload: config }: ResolvedScenario): boolean {
+  const workload = builtInWorkload(config);
+  return workload?.hasFixedRate?.(optionValues(workload.options ?? {}, config.options)) ?? false;
 }
 
 function isExceeded({ comparison, limit }: Assertion, { value, unit }: MetricValue): boolean {

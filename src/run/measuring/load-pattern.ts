@@ -6,9 +6,8 @@
 
 import { optionValues } from '../../engine/index.js';
 import type { CompactionSchedule } from '../../model/etcd/auto-compaction.js';
-import { faults } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
-import { workloads } from '../../model/workload/index.js';
+import { builtInFault, builtInWorkload } from '../../scenario/built-ins.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 
 export interface Period {
@@ -17,9 +16,9 @@ export interface Period {
 }
 
 /** Whether the workload would go on like this if the run did not end. False for a plug-in's workload. */
-export function isOpenEnded({ workload: { kind, options } }: ResolvedScenario): boolean {
-  const workload = workloads.find((each) => each.kind === kind);
-  return workload?.isEndless?.(optionValues(workload.options ?? {}, options)) ?? false;
+export function isOpenEnded({ workload: config }: ResolvedScenario): boolean {
+  const workload = builtInWorkload(config);
+  return workload?.isEndless?.(optionValues(workload.options ?? {}, config.options)) ?? false;
 }
 
 /** Finds the steady parts of a run: those without a temporary fault, maintenance or a burst of the workload. */
@@ -42,7 +41,7 @@ export class LoadPattern {
       }
       if (event.kind !== 'fault-struck') return;
       const end = this.beginTransient();
-      const isMomentary = faults.find(({ name }) => name === event.fault)?.isMomentary;
+      const isMomentary = builtInFault(scenario.faults[event.index]!)?.isMomentary;
       // A fault is temporary if it has a duration, or ends by itself (`isMomentary`). A permanent fault gets a transient of
       // length 0.
       if (isMomentary || scenario.faults[event.index]!.forUs > 0) endings[event.index]!.push(end);

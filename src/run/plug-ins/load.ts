@@ -6,32 +6,19 @@
  */
 
 import { existsSync } from 'node:fs';
-import { invariants } from '../../checking/invariants/index.js';
-import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { shellWord } from '../../words/shell.js';
 import type { PlugInIdentity } from '../cache/identity.js';
 import { liveHeapRatio, OutOfMemory } from '../jobs/memory.js';
 import type { Evaluation } from './modules/evaluation.js';
 import type { ModuleFile } from './modules/module-file.js';
 import type { ModuleGraph } from './modules/module-graph.js';
-import { description, onlyExport, type PlugIn, type PlugInDescription, type PlugInKind, recognise } from './plug-in.js';
+import { description, onlyExport, type PlugIn, type PlugInDescription, recognise } from './plug-in.js';
 import { withoutRejections } from './rejections.js';
+import { RESERVED_NAMES } from './reserved-names.js';
 import { brokenRule, type ErrorKind, PlugInError, type RuleId } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { restoreBuiltIns } from './traps.js';
 import type { Watchdog } from './watchdog.js';
-
-/** Built-in balancers that earlier releases lacked. A plug-in may already use such a name, and then hides the built-in balancer. */
-const OVERRIDABLE_BALANCERS = ['follow-leader', 'nearest-healthy', 'service'];
-
-/** Names that plug-ins cannot have. */
-const RESERVED_NAMES: Readonly<Record<PlugInKind, readonly string[]>> = {
-  balancer: SHIPPED_CHOICES.balancers.map(({ name }) => name).filter((name) => !OVERRIDABLE_BALANCERS.includes(name)),
-  fault: SHIPPED_CHOICES.faults.map(({ name }) => name),
-  workload: SHIPPED_CHOICES.workloads.map(({ name }) => name),
-  invariant: invariants.map(({ property }) => property),
-  variant: SHIPPED_CHOICES.variants.map(({ name }) => name),
-};
 
 /**
  * Loads plug-in files, each of which exports one object (as default, or under any name). Each call gives new objects.

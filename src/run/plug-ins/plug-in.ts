@@ -14,7 +14,7 @@ import { declarationProblem, nearest, type OptionDeclarations, type Phrase } fro
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { DecisionName, Variant } from '../../model/etcd/variant.js';
 import type { Workload } from '../../model/workload/index.js';
-import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
+import { type Choice, type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
 import { selectionProblem } from './guarded-invariant.js';
 import { decisionsOf, decisionsProblem } from './guarded-variant.js';
@@ -244,15 +244,15 @@ export function description(plugIn: PlugIn): PlugInDescription {
 
 /** What a scenario may name if it has these plug-ins. */
 export function choicesWith(plugIns: readonly PlugInDescription[]): Choices {
-  const of = (kind: PlugInKind) => plugIns.filter((plugIn) => plugIn.kind === kind);
-  // A plug-in hides a built-in balancer of the same name. load.ts allows that for a few names.
-  const builtInBalancers = SHIPPED_CHOICES.balancers.filter(
-    ({ name }) => !of('balancer').some((own) => own.name === name),
-  );
+  // A plug-in hides a built-in of the same name, which it can have unless reserved-names.ts lists that name.
+  const withOwn = <BuiltIn extends Choice>(builtIns: readonly BuiltIn[], kind: PlugInKind) => {
+    const own = plugIns.filter((plugIn) => plugIn.kind === kind);
+    return [...builtIns.filter(({ name }) => !own.some((plugIn) => plugIn.name === name)), ...own];
+  };
   return {
-    balancers: [...builtInBalancers, ...of('balancer')],
-    faults: [...SHIPPED_CHOICES.faults, ...of('fault')],
-    workloads: [...SHIPPED_CHOICES.workloads, ...of('workload')],
-    variants: [...SHIPPED_CHOICES.variants, ...of('variant')],
+    balancers: withOwn(SHIPPED_CHOICES.balancers, 'balancer'),
+    faults: withOwn(SHIPPED_CHOICES.faults, 'fault'),
+    workloads: withOwn(SHIPPED_CHOICES.workloads, 'workload'),
+    variants: withOwn(SHIPPED_CHOICES.variants, 'variant'),
   };
 }

@@ -9,9 +9,10 @@
 import { sum } from 'd3-array';
 import { worstProjectionWarnings } from '../../run/judging/projections.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
+import { builtInWorkload } from '../../scenario/built-ins.js';
 import { changed } from '../../scenario/change.js';
 import { demandOf } from '../../scenario/demand.js';
-import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
+import type { ResolvedScenario } from '../../scenario/index.js';
 import type { ProbeResult, Runner } from './runner.js';
 import { type Checked, withRunTime } from './variant.js';
 
@@ -132,8 +133,8 @@ function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenari
 }
 
 /** Whether a workload is known to send requests. That is not known of a plug-in's workload. */
-function shouldSend({ kind }: ResolvedScenario['workload']): boolean {
-  return kind !== 'idle' && SHIPPED_CHOICES.workloads.some(({ name }) => name === kind);
+function shouldSend(workload: ResolvedScenario['workload']): boolean {
+  return workload.kind !== 'idle' && builtInWorkload(workload) !== undefined;
 }
 
 /** Whether a workload is still connecting, or still failing to write its first keys, after a second or more. */

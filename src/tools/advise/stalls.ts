@@ -9,8 +9,9 @@ import { max, min } from 'd3-array';
 import { type DurationDistribution, optionValues } from '../../engine/index.js';
 import { effectOf } from '../../model/faults/index.js';
 import { slowDisk } from '../../model/faults/slow-disk.js';
+import { builtInFault } from '../../scenario/built-ins.js';
 import { changed, type Document } from '../../scenario/change.js';
-import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
+import type { ResolvedScenario } from '../../scenario/index.js';
 import { votersOf } from '../../scenario/voters.js';
 import type { Runner } from './runner.js';
 import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
@@ -51,9 +52,10 @@ export function tailsOf(scenario: ResolvedScenario): Tails {
   const slow = voters.flatMap(({ disk }) => (disk.slowPhases ? measuredTail(disk.slowPhases.fsync) : []));
   const stalls = [
     ...[...usual, ...slow].flatMap((tail) => (tail ? { kind: 'disk', us: tail.longestUs } : [])),
-    ...scenario.faults.flatMap(({ action, forUs, options: written }) => {
+    ...scenario.faults.flatMap((config) => {
+      const { action, forUs, options: written } = config;
       if (action === slowDisk.name) return { kind: 'disk', us: optionValues(slowDisk.options!, written).extraUs };
-      const fault = SHIPPED_CHOICES.faults.find(({ name }) => name === action);
+      const fault = builtInFault(config);
       const effect = fault && effectOf(fault, optionValues(fault.options ?? {}, written));
       if (effect === 'frozen') return { kind: 'process', us: forUs };
       return effect === 'no-peers' || effect === 'no-network' ? { kind: 'network', us: forUs } : [];

@@ -6,7 +6,8 @@
  */
 
 import { groupBy, optionValues } from '../../../engine/index.js';
-import { faults as builtInFaults, type FaultConfig } from '../../../model/faults/index.js';
+import type { FaultConfig } from '../../../model/faults/index.js';
+import { builtInFault } from '../../../scenario/built-ins.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { outcomeOfFault } from '../../measuring/not-injected.js';
 import { faultSpans } from '../../recording/fault-spans.js';
@@ -36,8 +37,9 @@ export function incidentsOf({ cluster, faults }: ResolvedScenario, run: RunSumma
 }
 
 /** The order of the options does not change the key. For a built-in fault, neither does their spelling, such as `2s` or `2000ms`. */
-function keyWithoutTarget({ action, atUs, drawnAt, everyUs, forUs, options }: FaultConfig): string {
-  const declared = builtInFaults.find(({ name }) => name === action)?.options;
+function keyWithoutTarget(fault: FaultConfig): string {
+  const { action, atUs, drawnAt, everyUs, forUs, options } = fault;
+  const declared = builtInFault(fault)?.options;
   const values = Object.entries(declared === undefined ? options : optionValues(declared, options));
   return JSON.stringify([action, atUs, drawnAt, everyUs, forUs, values.sort(([a], [b]) => (a < b ? -1 : 1))]);
 }

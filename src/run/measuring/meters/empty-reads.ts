@@ -10,6 +10,7 @@ import type { Request } from '../../../model/api/index.js';
 import { deleteKeys } from '../../../model/faults/delete-keys.js';
 import { workloads } from '../../../model/workload/index.js';
 import { KEY_PREFIX } from '../../../model/workload/operation-source.js';
+import { builtInWorkload } from '../../../scenario/built-ins.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
 /** The default `value-size`. Up to this size, a read takes about as long with its value as without. */
@@ -69,7 +70,7 @@ function optionsOf(workloadKind: string): OptionDeclarations {
 
 /** Whether the workload draws its keys from a key space that it need not have written, and has values above the default size. */
 function drawsLargeValues({ workload }: MeasuredRun['scenario']): boolean {
-  const declared = optionsOf(workload.kind);
+  const declared = builtInWorkload(workload)?.options ?? {};
   return (
     'existing-keys' in declared &&
     Number(optionValues(declared, workload.options)['valueSizeBytes']) > SMALL_VALUE_BYTES

@@ -1,4 +1,4 @@
-import { faults } from '../../../model/faults/index.js';
+import { builtInFault } from '../../../scenario/built-ins.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
 /**
@@ -10,11 +10,11 @@ export function operationTimes(run: MeasuredRun): Meter {
     report({ record, faultAttempts }) {
       const { nowUs } = run.cluster.simulator;
       for (const { index, member, startUs, finishedUs, outcome } of faultAttempts) {
-        const { action } = run.scenario.faults[index]!;
-        const isMomentary = faults.some(({ name, isMomentary }) => name === action && isMomentary);
+        const fault = run.scenario.faults[index]!;
+        const isMomentary = builtInFault(fault)?.isMomentary;
         if (!isMomentary || (finishedUs === undefined && outcome !== 'unfinished')) continue;
         const tookSec = ((finishedUs ?? nowUs) - startUs) / 1e6;
-        record(`operation_time_${action}_${member}`, 's', tookSec, { isLowerBound: finishedUs === undefined });
+        record(`operation_time_${fault.action}_${member}`, 's', tookSec, { isLowerBound: finishedUs === undefined });
       }
     },
   };
