@@ -49,7 +49,7 @@ jobs:
             balancer/go.sum
             driver/**/go.sum
       # .ci/run installs Kubernetes and PowerShell with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # The checkout belongs to another user than root.
