@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { DATED_STUDIES, recordSources, staleResults } from '../../scripts/result-sources.mjs';
+import { DATED_STUDIES, recordSources, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.mjs';
 import { emptyFolder } from '../empty-folder.js';
 
 test('a result becomes stale when its own sources change, but not when the project is moved', () => {
@@ -68,4 +68,22 @@ test('the sensitivity study becomes stale when a calibrated cost changes, but no
 test('all sources of the dated studies exist', () => {
   const sources = Object.values<string[]>(DATED_STUDIES).flat();
   expect(sources.filter((source) => !existsSync(new URL(`../../${source}`, import.meta.url)))).toEqual([]);
+});
+
+test('the transcripts become stale when a tool that they run changes, but not when another tool does', () => {
+  const root = emptyFolder();
+  for (const folder of ['results/transcripts', 'src/tools/import', 'src/tools/drill'])
+    mkdirSync(join(root, folder), { recursive: true });
+  recordSources('transcripts', root);
+  writeFileSync(join(root, 'src/tools/import/text.ts'), '');
+  expect(staleResults(root)).toEqual([]);
+  writeFileSync(join(root, 'src/tools/drill/text.ts'), '');
+  expect(staleResults(root)).toHaveLength(1);
+});
+
+test('each command that the transcripts run has a folder of its name in src/tools', () => {
+  expect(TRANSCRIPT_TOOLS).toContain('src/tools/run');
+  expect(TRANSCRIPT_TOOLS.filter((folder: string) => !existsSync(new URL(`../../${folder}`, import.meta.url)))).toEqual(
+    [],
+  );
 });
