@@ -86,7 +86,7 @@ function missingFiles(text: string, folder: string): string[] {
 }
 
 test('the pages for contributors name only source files that exist', () => {
-  const pages = FILES.filter((path) => /^(src\/.*|docs\/internals\/.*|CONTRIBUTING)\.md$/.test(path));
+  const pages = FILES.filter((path) => /^(src\/.*|docs\/internals\/.*|CONTRIBUTING|test\/README)\.md$/.test(path));
   const missing = pages.flatMap((path) =>
     missingFiles(readFileSync(path, 'utf8'), path.startsWith('src/') ? dirname(path) : 'src').map(
       (name) => `${path}: ${name}`,
