@@ -4,7 +4,7 @@ import { listed } from '../../words/list.js';
 
 /** The fields of an injected fault that are needed to describe it. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> &
-  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable'>>;
+  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable' | 'hidesBuiltIn'>>;
 
 /** The default text for `{others}`: those from whom a network fault cuts off its target. */
 const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
@@ -20,8 +20,10 @@ export function wordsOfFault({
   effect = 'unknown',
   peer,
   unreachable,
+  hidesBuiltIn,
 }: NamedFault): Required<FaultWords> {
-  const words: FaultWords = faults.find(({ name }) => name === fault)?.words ?? {
+  const builtIn = hidesBuiltIn ? undefined : faults.find(({ name }) => name === fault);
+  const words: FaultWords = builtIn?.words ?? {
     noun: `"${fault}" on {target}`,
     present: `"${fault}" is injected into {target}`,
     past: `"${fault}" was injected into {target}`,
@@ -39,9 +41,10 @@ export function wordsOfFault({
 }
 
 /** The noun for the same fault on all of these members at once: `the slow disk on m1, m2 and m3`. */
-export function incidentNoun({ fault, effect = 'unknown', peer }: NamedFault, members: readonly string[]): string {
+export function incidentNoun({ unreachable: _, ...named }: NamedFault, members: readonly string[]): string {
+  const { fault, effect } = named;
   const member = listed(members);
-  const { noun } = wordsOfFault({ fault, member, effect, ...(peer !== undefined && { peer }) });
+  const { noun } = wordsOfFault({ ...named, member });
   const possessive = `${member}'s `;
   if (!noun.startsWith(possessive)) return noun;
   if (fault === partition.name && effect === 'no-peers') return `the partition between ${member}`;

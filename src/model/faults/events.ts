@@ -9,6 +9,8 @@ export interface Injection {
   readonly member: string;
   readonly effect: FaultEffect;
   readonly isClusterWide?: true;
+  /** Set if the fault is a plug-in that has the name of a built-in fault. */
+  readonly hidesBuiltIn?: true;
   /** The member at the other end of a link. */
   readonly peer?: string;
   /** If the fault splits the cluster: the hosts with which the member loses contact. */

@@ -111,7 +111,11 @@ class Injector {
   private injectInto({ member, side, ...partitionDetails }: FaultHit, planned: PlannedFault): void {
     const { simulator, members } = this.env;
     const { index, config, fault, options } = planned;
-    const injection = { ...injectionOf(fault, { index, members, target: member, options }), ...partitionDetails };
+    const injection: Injection = {
+      ...injectionOf(fault, { index, members, target: member, options }),
+      ...partitionDetails,
+      ...(config.hidesBuiltIn && { hidesBuiltIn: true }),
+    };
     this.announce('fault-struck', injection);
     const isOperation = fault.isOperation === true;
     const attempt = new FaultAttempt({ index, member: member.name, startUs: simulator.nowUs, isOperation });

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { invariants } from '../../../src/checking/invariants/index.js';
+import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
+import { Observations } from '../../../src/model/observations.js';
 import { workloads } from '../../../src/model/workload/index.js';
 import { drills } from '../../../src/run/drills/drills.js';
 import { prepareForDrills } from '../../../src/run/drills/prepare.js';
@@ -51,8 +53,17 @@ async function outcomeWithPlugIns() {
   const parsed = parseScenario(SCENARIO, 'test.yaml', { choices });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   const options = { replication: 0, document: parsed.document, version: 'test', plugIns: new PlugInUse(plugIns) };
-  const { metrics } = runScenario(parsed.scenario, options).result;
-  return { metrics, drillSettings: prepareForDrills({ text: SCENARIO, fileName: 'test.yaml', choices }).set };
+  const faultNouns: string[] = [];
+  const observations = new Observations();
+  observations.subscribe('faults', (event) => {
+    if (event.kind === 'fault-struck') faultNouns.push(wordsOfFault(event).noun);
+  });
+  const { metrics } = runScenario(parsed.scenario, { ...options, observations }).result;
+  return {
+    metrics,
+    faultNouns,
+    drillSettings: prepareForDrills({ text: SCENARIO, fileName: 'test.yaml', choices }).set,
+  };
 }
 
 /** Adds a built-in to a list until the test ends. It differs from the plug-in of that name in every way that the code asks about. */
@@ -65,6 +76,7 @@ function addBuiltIn(list: readonly object[], name: string): void {
 test('plug-ins of every kind give the same results after built-ins with their names are added', async () => {
   const before = await outcomeWithPlugIns();
   expect(before.metrics).toHaveProperty('burst_mean');
+  expect(before.faultNouns).toContain('"flapping" on m2');
 
   const { balancers, faults, variants } = SHIPPED_CHOICES;
   const lists = {
