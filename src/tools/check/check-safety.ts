@@ -142,7 +142,11 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
     );
   }
 
-  const { variant: _recorded, ...settings } = schedule.settings;
+  const { variant: recorded, ...settings } = schedule.settings;
+  if (recorded !== undefined && subject.variant === undefined)
+    warnOnce(
+      `checkSchedule runs this schedule without its variant ${recorded.name}; pass that as the option "variant"`,
+    );
   knownSettings(settings, { functionName: 'checkSchedule', level });
   const withVariant = { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule;
   const { violation, needsClock } = runAtItsLevel(withVariant, { plugIns, waived });

@@ -62,6 +62,11 @@ test('coreSchedules draws enough spares for the learners that are asked for', ()
   for (const { settings } of sample(coreSchedules(fc, { learners: 2 }), 5)) expect(settings.spares).toBe(2);
 });
 
+test("checkSchedule warns if it does not get a schedule's variant", () => {
+  checkSchedule(new Script({ variant: { name: 'forgotten', options: {} } }).schedule);
+  expect(warnings).toEqual([expect.stringContaining('without its variant forgotten')]);
+});
+
 describe('a choice of faults', () => {
   const kindsIn = (options: object) =>
     new Set(
