@@ -22,8 +22,8 @@ describe.each(PRECAUTION_NAMES)('the precaution %s', (name) => {
   });
 
   it('avoids a bug that the search otherwise finds', { tags: 'long' }, async () => {
-    // Read Quorum would end the run before a read is stale.
-    const { found } = await explore({ ...CORE_SEARCH, without: [name], waived: ['Read Quorum'] });
+    // These two rules would end the run before a read is stale.
+    const { found } = await explore({ ...CORE_SEARCH, without: [name], waived: ['Read Quorum', 'Fresh Read Index'] });
     expect(found?.violation.property).toBe(stored(name).violation.property);
   });
 });
