@@ -76,6 +76,21 @@ const NAMED_LAYOUTS: Readonly<Record<string, Layout>> = {
     'etcd.env': variablesOf(node),
     'etcd.service.d/override.conf': unit('Environment=ETCD_ELECTION_TIMEOUT=9000'),
   }),
+  "Debian's files with a drop-in": (node) => ({
+    'lib/systemd/system/etcd.service': unit(
+      'EnvironmentFile=-/etc/default/etcd',
+      'ExecStart=/usr/bin/etcd $DAEMON_ARGS',
+    ),
+    'etc/systemd/system/etcd.service.d/override.conf': unit('Environment=ETCD_ELECTION_TIMEOUT=9000'),
+    'etc/default/etcd': variablesOf(node),
+  }),
+  'units below /usr/local': (node) => ({
+    'usr/local/lib/systemd/system/etcd.service': unit(
+      'EnvironmentFile=/etc/sysconfig/etcd',
+      'ExecStart=/usr/bin/etcd --election-timeout=$TIMEOUT',
+    ),
+    'etc/sysconfig/etcd': variablesOf(node).replace('ETCD_ELECTION_TIMEOUT', 'TIMEOUT'),
+  }),
   'units with configuration files': (node) => ({
     'etcd.service': unit('ExecStart=/usr/bin/etcd --config-file=/etc/etcd/etcd.yml'),
     'etcd.yml': flagsOf(node)
@@ -269,7 +284,8 @@ describe('a unit that is not in the folder of its environment files', () => {
     ['is shared by the nodes below it', 'etcd.service', 'NODE/etcd.env', false],
     ['is combined with the file that is named after its node', 'NODE-etcd.service', 'NODE.env', false],
     ['reads none of the files of several members beside it, with a warning', 'etcd.service', 'NODE.env', true],
-    ['reads no file in a neighbouring folder, with a warning', 'units/etcd.service', 'NODE/etcd.env', true],
+    ['is shared from a folder of units', 'units/etcd.service', 'NODE/etcd.env', false],
+    ['reads no file in a neighbouring folder, with a warning', 'elsewhere/etcd.service', 'NODE/etcd.env', true],
   ])('%s', (_, unitPath, variablesPath, warns) => {
     const files = NODES.flatMap((node) => [
       [unitPath.replace('NODE', node.name), UNIT],
@@ -279,4 +295,14 @@ describe('a unit that is not in the folder of its environment files', () => {
     expect(scenario.cluster.members.map(({ raft }) => raft.electionTimeoutUs / 1000)).toEqual([1000, 1000, 5000]);
     expect(warnings).toEqual(warns ? [expect.stringContaining("keep each node's files in a folder of their own")] : []);
   });
+});
+
+test('a Talos patch in a folder of patches overrides the machine file beside that folder', () => {
+  const { scenario, warnings } = imported({
+    members: recorded('cp1/members.txt'),
+    'talos/controlplane.yaml': `machine: { type: controlplane }\n${talosFlags(CP1)}`,
+    'talos/patches/etcd.yaml': talosFlags(CP3),
+  });
+  expect(scenario.cluster.members.map(({ raft }) => raft.electionTimeoutUs / 1000)).toEqual([5000, 5000, 5000]);
+  expect(warnings).toEqual([]);
 });

@@ -15,8 +15,10 @@ export type Nodes = ReadonlyMap<string, readonly Settings[]>;
 /** What the path of a drop-in of systemd, K3s or RKE2 adds to that of the file that it amends. */
 const IN_DROP_IN_FOLDER = /(?<=\.service|config\.yaml)\.d[\\/][^\\/]+$/i;
 
-/** The words in standard paths, which are the same on every node. */
-const STANDARD_WORD = /^(?:etc|usr|lib|systemd|system|service|server|etcd|env|rancher|k3s|rke2|config|ya?ml|txt)$/i;
+/** The words in standard paths and in the names of folders for one kind of file, which are the same on every node. */
+const STANDARD_WORDS = `etc usr local lib opt default sysconfig systemd system units? services? server etcd env rancher k3s rke2
+  configs? conf cfg patch(?:es)? ya?ml txt`;
+const STANDARD_WORD = new RegExp(`^(?:${STANDARD_WORDS.split(/\s+/).join('|')})$`, 'i');
 
 /** A path without its standard words: `/n1/` for /n1-config.yaml, /n1/k3s.service and /n1/config.yaml.d/etcd.yaml. */
 export function nodePath(path: string): string {
