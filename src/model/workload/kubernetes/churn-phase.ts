@@ -1,5 +1,5 @@
 /*
- * Lets a run begin at a known *phase* of the users' timers: how far each of them is into its period at 0 s.
+ * Lets a run begin at a known *phase* of the users' churn: how far each of its timers is into its period at 0 s.
  *
  * The users create pods and jobs at fixed rates (*churn*), and start to do so with the lead-in, whose length depends on etcd's latency.
  * If the run began as soon as the lead-in ended, one design would create a Deployment just before a fault and another just after it.
@@ -9,26 +9,23 @@ import { type OptionValues, type Process, sleep } from '../../../engine/index.js
 import type { WorkloadEnv } from '../workload.js';
 import type { OPTIONS } from './options.js';
 
-type UserRates = Pick<
-  OptionValues<typeof OPTIONS>,
-  'podsPerSec' | 'replicas' | 'jobsPerSec' | 'podListsPerSec' | 'customResourceUpdatesPerSec'
->;
+type ChurnRates = Pick<OptionValues<typeof OPTIONS>, 'podsPerSec' | 'replicas' | 'jobsPerSec'>;
 
 /** The longest wait for a phase. The wait costs CPU time, and an overloaded cluster's backlog grows meanwhile. */
 const MAX_CYCLE_US = 30_000_000;
 
-/** The periods of the users' timers, without those that are too long to wait for. */
-function periodsUs(rates: UserRates): readonly number[] {
-  const { podsPerSec = 0, replicas, jobsPerSec = 0, podListsPerSec = 0, customResourceUpdatesPerSec = 0 } = rates;
-  const perSec = [podsPerSec / Math.max(replicas, 1), jobsPerSec, podListsPerSec, customResourceUpdatesPerSec];
+/** The periods of the churn's timers, without those that are too long to wait for. */
+function periodsUs(rates: ChurnRates): readonly number[] {
+  const { podsPerSec = 0, replicas, jobsPerSec = 0 } = rates;
+  const perSec = [podsPerSec / Math.max(replicas, 1), jobsPerSec];
   return perSec.map((rate) => 1e6 / rate).filter((periodUs) => Math.round(periodUs) <= MAX_CYCLE_US);
 }
 
 /**
- * The *cycle* of the users' timers: the time after which all of them are at their first phase again. If that takes too long, it is
+ * The *cycle* of the churn's timers: the time after which all of them are at their first phase again. If that takes too long, it is
  * the period of the slowest timer. Undefined without timers.
  */
-export function churnCycleUs(rates: UserRates): number | undefined {
+export function churnCycleUs(rates: ChurnRates): number | undefined {
   const periods = periodsUs(rates);
   if (periods.length === 0) return undefined;
   const slowestUs = Math.max(...periods);
@@ -40,14 +37,14 @@ export function churnCycleUs(rates: UserRates): number | undefined {
 }
 
 /**
- * Waits until the users' timers are at the replication's phase. With phase 0, they fire in the run's first microsecond.
+ * Waits until the churn's timers are at the replication's phase. With phase 0, they fire in the run's first microsecond.
  *
- * Model: a timer of the users with a period of over 30 s, such as that of one job per minute, begins the run at whatever phase the
+ * Model: churn with a period of over 30 s, such as one job per minute, begins the run at whatever phase the
  * lead-in has reached. That phase can differ between designs, so compare them with the faults at several times.
  *
  * @param startedUs when the timers fired first
  */
-export function* awaitChurnPhase(env: WorkloadEnv, rates: UserRates, startedUs: number): Process {
+export function* awaitChurnPhase(env: WorkloadEnv, rates: ChurnRates, startedUs: number): Process {
   const cycleUs = churnCycleUs(rates);
   if (cycleUs === undefined) return;
   const { simulator } = env;

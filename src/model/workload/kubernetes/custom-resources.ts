@@ -1,8 +1,9 @@
-import { type Process, sleep, spawn } from '../../../engine/index.js';
+import { type Process, spawn } from '../../../engine/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { Signal } from '../signal.js';
 import type { ApiserverPool } from './apiserver-pool.js';
+import { atRate, type RateTimer } from './at-rate.js';
 import { NAMESPACES, type ObjectToCreate } from './objects-at-start.js';
 
 /** An operator's resource. Like every resource, it has an etcd client of its own. */
@@ -37,17 +38,13 @@ function* open(apiserver: Apiserver): Process {
   apiserver.watch(RESOURCE, yield* apiserver.list(RESOURCE));
 }
 
-/** Starts an operator that updates the objects round robin, at a fixed rate. */
-export function startOperator(client: ApiClient, { objects, sizeBytes, updatesPerSec }: CustomResourceOptions): void {
-  if (updatesPerSec === undefined || objects === 0) return;
-  const run = function* (): Process {
-    for (let i = 0; ; i = (i + 1) % objects) {
-      // Returning the same state still writes the object.
-      spawn(
-        client.call((call) => call.update(RESOURCE, nameOf(i), { change: (state) => state, sizeOf: () => sizeBytes })),
-      );
-      yield* sleep(client.simulator, Math.round(1e6 / updatesPerSec));
-    }
-  };
-  spawn(run());
+/** Starts an operator that updates the objects round robin, at a fixed rate. @returns its timer, if it has anything to do */
+export function startOperator(client: ApiClient, options: CustomResourceOptions): RateTimer | undefined {
+  const { objects, sizeBytes, updatesPerSec } = options;
+  if (updatesPerSec === undefined || objects === 0) return undefined;
+  // Returning the same state still writes the object.
+  const update = { change: (state: object) => state, sizeOf: () => sizeBytes };
+  return atRate(client.simulator, updatesPerSec, (count) =>
+    spawn(client.call((call) => call.update(RESOURCE, nameOf(count % objects), update))),
+  );
 }

@@ -18,7 +18,7 @@ export interface Waits {
 
 /** About this many API calls wait for each other between the creation of a Deployment and its last status. */
 const CALLS_IN_A_CHAIN = 15;
-/** Maximum length of each phase. An overloaded cluster has no steady state, so it starts with this much backlog. */
+/** Maximum length of each phase. An overloaded cluster has no steady state, so its backlog at 0 s depends on this, and on the wait for the churn's phase. */
 const MAX_US = 30_000_000;
 const STEP_US = 1_000_000;
 

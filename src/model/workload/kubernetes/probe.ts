@@ -11,10 +11,10 @@ import { type ApiRoute, ApiWatch } from '../apiserver/api-watch.js';
 import { LongestGap } from '../longest-gap.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
+import { atRate } from './at-rate.js';
 import type { ObjectToCreate } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
 import type { Records } from './records/cluster-metrics.js';
-import { atRate } from './user.js';
 
 type ProbeOptions = OptionValue<typeof OPTIONS.probe>;
 

@@ -7,6 +7,7 @@ import { type Process, type Simulator, sleep, spawn } from '../../../engine/inde
 import type { ApiClient } from '../apiserver/api-client.js';
 import { keyOf } from '../apiserver/resource-keys.js';
 import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
+import { atRate, type RateTimer } from './at-rate.js';
 import { type DeploymentState, type JobState, replicaSetName, SIZE_BYTES } from './object-state.js';
 import { NAMESPACES, type ObjectToCreate, type RunningObjects } from './objects-at-start.js';
 import { createPod, deletePod, PODS } from './pods.js';
@@ -69,16 +70,17 @@ export class Users {
     }
   }
 
-  start(client: ApiClient): void {
+  /** @returns the timer of the lists, if there are any */
+  start(client: ApiClient): RateTimer | undefined {
     const { simulator } = this;
     for (const churn of this.churns) atRate(simulator, churn.perSec, () => spawn(this.createThenDelete(client, churn)));
     for (const { churn, name, leftUs } of this.earlier.splice(0)) {
       simulator.schedule(leftUs, () => spawn(churn.delete(client, name)), undefined);
     }
     const { podListsPerSec } = this.options;
-    if (podListsPerSec === undefined) return;
+    if (podListsPerSec === undefined) return undefined;
     // `kubectl get pods --all-namespaces`, or an agent that does the same.
-    atRate(simulator, podListsPerSec, () => spawn(client.call((call) => call.list('pods', CLIENT_LIST_LIMIT))));
+    return atRate(simulator, podListsPerSec, () => spawn(client.call((call) => call.list('pods', CLIENT_LIST_LIMIT))));
   }
 
   private *createThenDelete(client: ApiClient, churn: Churn): Process {
@@ -171,15 +173,4 @@ function jobChurn(perSec: number, { jobDurationUs, podLifetimeUs }: ChurnOptions
     delete: (client, name) => client.callWithRetries((call) => call.delete('jobs', name)),
     settled: (objects, name) => objects.completedJob(name, jobDurationUs),
   };
-}
-
-/** Calls `run` now, and from then on at a fixed rate. It gets the number of earlier calls. */
-export function atRate(simulator: Simulator, perSec: number, run: (count: number) => void): void {
-  const startUs = simulator.nowUs;
-  const next = (count: number): void => {
-    run(count);
-    // From the start, so that rounding errors do not add up.
-    simulator.scheduleAt(startUs + Math.round(((count + 1) * 1e6) / perSec), next, count + 1);
-  };
-  next(0);
 }
