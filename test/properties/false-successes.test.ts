@@ -93,6 +93,10 @@ property('a bound on user_latency does not pass if the load balancer refused eve
     const { metrics, timeline } = JSON.parse(stdout);
     const refused = metrics['user_calls_failed: update unreachable']?.value;
     saw('the bound passed', exitCode === 0);
+    // Only the refused calls are missing from user_latency, and none is missing from api_latency.
+    const count = (metric: string): number => metrics[metric]?.value ?? 0;
+    expect(count('user_calls') - count('user_latency_count')).toBeLessThanOrEqual(count('api_calls_refused'));
+    expect(count('api_latency_count')).toBe(count('api_calls'));
     if (refused === undefined || refused < metrics['user_calls'].value) return;
 
     saw('every call was refused');

@@ -24,7 +24,7 @@ const INCOMPARABLE = ['acknowledged_writes_lost'];
 /** What is said in place of a difference that is due to unanswered requests. */
 export const CUT_SHORT = {
   answer: 'The runs cannot be compared.',
-  reason: 'Requests were still unanswered at the end, so run both for longer.',
+  reason: 'Requests were still unanswered at the end. Give them a timeout, or run both for longer.',
 } as const;
 
 interface DifferenceVerdict extends Verdict {
