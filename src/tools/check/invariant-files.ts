@@ -34,7 +34,7 @@ export async function withInvariants(
 
   const names = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
   if (isOwn && !names.includes(violation.property)) {
-    const found = gone.length > 0 ? `there is no file ${gone[0]}` : `got ${names.join(', ') || 'none'}`;
+    const found = gone.length > 0 ? `there is no file ${gone[0]}` : 'no invariant of that name is loaded';
     throw new UsageError(
       `${path}: needs the invariant ${violation.property}, but ${found}`,
       'add --invariant FILE, with a file that exports this invariant',
