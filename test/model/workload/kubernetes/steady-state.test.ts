@@ -33,8 +33,10 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     ['a release that deletes pods late', { 'workload.pods': '2/s', 'workload.version': '"1.20"' }],
     ['a distant etcd', { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
   ])('has about the same calls and latency at the start as 30 s later, with %s', (_, set) => {
-    // In 3 s, chance decides how many updates conflict and which calls round robin sends to the leader, so two runs are pooled.
-    const runs = [run(set), run(set, 1)];
+    // In 3 s, chance decides how many updates conflict and which calls round robin sends to the leader, so runs are pooled.
+    // With Services, the conflicts vary most.
+    const replications = 'workload.services' in set ? [0, 1, 2, 3] : [0, 1];
+    const runs = replications.map((replication) => run(set, replication));
     const [first, later] = [runs.flatMap(({ sentIn }) => sentIn(0, 3)), runs.flatMap(({ sentIn }) => sentIn(30, 33))];
     for (const kind of new Set([...first, ...later].map((call) => call.kind))) {
       const [early, late] = [first, later].map((calls) => calls.filter((call) => call.kind === kind).length);
@@ -66,8 +68,8 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     const leadInSec = (pods: string): number => run({ 'workload.pods': pods, 'stop.after': '1s' }).leadInSec;
     const keepingUp = leadInSec('2/s');
     expect(keepingUp).toBeLessThan(16);
-    // The first phase takes its maximum of 30 s, instead of 3 s.
-    expect(leadInSec('6/s') - keepingUp).toBeCloseTo(27, 0);
+    // The first phase takes its maximum of 30 s, instead of 3 s. The wait for the next Deployment takes a third of a second instead of one.
+    expect(leadInSec('6/s') - keepingUp).toBeCloseTo(27 + 1 / 3 - 1, 1);
   });
 
   it('stores its objects even if max-request-bytes is small', () => {
