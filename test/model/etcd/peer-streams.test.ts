@@ -124,7 +124,7 @@ it.each(['3.4', '3.6'] as const)(
 describe('a leader that resumes after a pause', () => {
   it.each([
     ['3.6.17', 20, 'forwards', 'put'],
-    ['3.6.18', 4, 'forwards', 'put'],
+    ['3.6.18', 5, 'forwards', 'put'],
     ['3.6.18', 20, 'loses', undefined],
   ] as const)('with etcd %s and a pause of %d s, %s its pending writes', (version, seconds, _, kind) => {
     const test = TestCluster.settled({ version, delay: '2.5ms', costs: { receiveUs: 50 } });
