@@ -18,16 +18,17 @@ export const MEMBER_STATES_HEADING = 'members at the end (entries as index/term,
 /**
  * One line per member, such as `m2: follower of m1, term 4, last entry 9/3, voters m1 m2 m3, pre-votes 2, elections 1`.
  *
- * @param members in the order of their ids
+ * @param finalStates in the order of the members' ids. It is not called for other violations, which can come before all members have started.
  * @returns no line if the property is not about liveness, or if the run ended before healing began
  */
 export function memberStateTexts(
   property: string,
-  members: readonly MemberState[],
+  finalStates: () => readonly MemberState[],
   events: readonly DiagramEvent[],
 ): string[] {
   const healedAt = events.findIndex(({ kind }) => kind === 'all-healed');
   if (healedAt === -1 || !isAboutLiveness(property)) return [];
+  const members = finalStates();
   const healing = events.slice(healedAt);
   const namesOf = (ids: readonly MemberId[]): string => ids.map((id) => members[id - 1]!.name).join(' ') || 'none';
 
