@@ -9,6 +9,7 @@ import { isObject } from '../../checking/history/shape.js';
 import type { CheckLevel } from '../../checking/index.js';
 import { warnOnce } from '../../cli/library-arguments.js';
 import { nearest } from '../../engine/index.js';
+import { balancers } from '../../model/client/balancers/index.js';
 import { describe } from '../../run/plug-ins/arguments.js';
 import { coreSettingsShape } from '../../search/core/schedule.js';
 import { CHECKED_FAULTS, UNCHECKED_FAULTS } from '../../search/members/random-schedule.js';
@@ -43,13 +44,20 @@ export function knownSettings(given: object | undefined, reader: SettingsReader)
 /** Like `knownSettings`, but also drops each invalid value, with a warning. */
 export function validSettings(given: object | undefined, reader: SettingsReader): Values {
   const valid = Object.entries(knownSettings(given, reader)).filter(([name, value]) => {
-    const problem = LEVELS[reader.level]
-      .shape({ [name]: value }, '')
-      .find((text) => text.startsWith(`.${name}`) && !text.endsWith(': missing'));
+    const shape = name === 'balancer' ? balancerShape : LEVELS[reader.level].shape;
+    const problems = shape({ [name]: value }, '');
+    const problem = problems.find((text) => text.startsWith(`.${name}`) && !text.endsWith(': missing'));
     if (problem !== undefined) warnOnce(`${reader.functionName} ignores the setting ${problem.slice(1)}`);
     return problem === undefined;
   });
   return Object.fromEntries(valid);
+}
+
+/** The shape of stored settings accepts any balancer's name, but a drawn schedule can run only a built-in one. */
+function balancerShape({ balancer }: Values): readonly string[] {
+  const names = balancers.map(({ name }) => name);
+  if (names.includes(balancer as string)) return [];
+  return [`.balancer: expected one of ${names.join(', ')}, found ${describe(balancer)}`];
 }
 
 /** Joins the two forms of settings. Where they differ, `preferred` counts. */
@@ -104,26 +112,28 @@ export interface FaultChoice {
   readonly withoutFaults?: readonly string[];
 }
 
-/**
- * The names of the faults to draw from; undefined if the test has made no choice.
- *
- * @throws TypeError for a fault that does not exist
- */
+/** The names of the faults to draw from; undefined if the test has made no choice. */
 export function chosenFaults(functionName: string, choice: FaultChoice): readonly string[] | undefined {
-  for (const option of ['faults', 'withoutFaults'] as const) {
-    const names: unknown = choice[option] ?? [];
-    if (!Array.isArray(names))
-      throw new TypeError(`${option}: expected a list of names, such as ['crash'], found ${describe(names)}`);
-    for (const name of names) {
-      const problem = whyNotInjected(name);
-      if (problem === undefined) continue;
-      if (!Object.hasOwn(UNCHECKED_FAULTS, name)) throw new TypeError(`${option}: ${problem}`);
-      if (option === 'faults') warnOnce(`${functionName}: ${problem}`);
-    }
+  const [faults, withoutFaults] = (['faults', 'withoutFaults'] as const).map((option) => {
+    const problem = problemWithFaults(choice[option] ?? []);
+    if (problem === undefined) return choice[option] ?? undefined;
+    // Dropping only the misspelt name could leave a search without any fault.
+    warnOnce(`${functionName} ignores the option ${option}: ${problem}`);
+    return undefined;
+  });
+  for (const name of faults ?? []) {
+    if (Object.hasOwn(UNCHECKED_FAULTS, name)) warnOnce(`${functionName}: ${whyNotInjected(name)}`);
   }
-  const { faults, withoutFaults } = choice;
   if (faults === undefined && !withoutFaults?.length) return undefined;
   return CHECKED_FAULTS.filter((name) => (faults?.includes(name) ?? true) && !withoutFaults?.includes(name));
+}
+
+function problemWithFaults(names: unknown): string | undefined {
+  if (!Array.isArray(names)) return `expected a list of names, such as ['crash'], found ${describe(names)}`;
+  return names
+    .filter((name) => !Object.hasOwn(UNCHECKED_FAULTS, name))
+    .map(whyNotInjected)
+    .find((problem) => problem !== undefined);
 }
 
 /** Why no schedule has a fault of this name; undefined if schedules can have it. */

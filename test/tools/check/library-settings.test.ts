@@ -89,10 +89,11 @@ describe('a choice of faults', () => {
   });
 
   test.each([
-    [{ faults: ['partiton'] }, /^faults: no fault .*did you mean partition\?/],
-    [{ withoutFaults: 'crash' }, /^withoutFaults: expected a list/],
-  ])('is rejected if it is %j', async (options, message) => {
-    await expect(checkSafety(options as object)).rejects.toThrow(message);
+    [{ faults: ['partiton'] }, /ignores the option faults: no fault .*did you mean partition\?/],
+    [{ withoutFaults: 'crash' }, /ignores the option withoutFaults: expected a list/],
+  ])('is ignored with a warning if it is %j, as it always was', (options, message) => {
+    expect(sample(schedules(fc, options as object), 2)).toEqual(sample(schedules(fc), 2));
+    expect(warnings).toEqual([expect.stringMatching(message)]);
   });
 });
 
@@ -122,4 +123,16 @@ describe('waive', () => {
       new TypeError('waive read-qorum: no such property\nhint: did you mean read-quorum?'),
     );
   });
+});
+
+test('schedules ignores a flat balancer that does not exist, with a warning', () => {
+  expect(sample(schedules(fc, { balancer: 'roundrobin' }), 2)).toEqual(sample(schedules(fc), 2));
+  expect(warnings).toEqual([expect.stringContaining('ignores the setting balancer: expected one of round-robin')]);
+});
+
+test('checkSchedule reports a violation that comes before all members of the core have started', () => {
+  const start = () => ({ after: () => 'too early' });
+  const invariants = [{ property: 'Early', meaning: 'fails at once', levels: ['core' as const], start }];
+  const [schedule] = sample(coreSchedules(fc, { voters: 3 }), 1);
+  expect(() => checkSchedule(schedule!, { invariants })).toThrow('violated: Early');
 });
