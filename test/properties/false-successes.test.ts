@@ -111,6 +111,17 @@ const oneWriter = (rate: string): Written => ({
   workload: { kind: 'mixed', streams: { writes: { operation: 'put', rate, callers: 1 } } },
 });
 
+/** Up to this length, a queue may be the one that a run without faults has too. It is sampled only once a second, hence the margin. */
+function usualQueueLength(scenario: Written, after: string): number {
+  if ((scenario['workload'] as Written)['kind'] !== 'mixed') return 0;
+  let longest = 0;
+  inspectedRun({ ...scenario, faults: [], stop: { after } }, (run) => {
+    longest = Math.max(longest, run.openRequests().filter(({ kind }) => kind.isQueued).length);
+    return false;
+  });
+  return 2 * longest;
+}
+
 property('a drill does not say "no impact" if its failure adds unanswered requests', {
   of: fc.record({
     scenario: fc.oneof(
@@ -131,9 +142,9 @@ property('a drill does not say "no impact" if its failure adds unanswered reques
 
     // Repeat the drill's run as `run` would, and then the same time without the failure.
     const planned: readonly { path: string; value: string }[] = JSON.parse(read('manifest.json')).failures[0].set;
+    const after = `${Math.round(INJECTION_US / 1e6 + row.watchedSec)}s`;
     const unansweredWith = (settings: typeof planned): number => {
       const set = Object.fromEntries(settings.map(({ path, value }) => [path, value]));
-      const after = `${Math.round(INJECTION_US / 1e6 + row.watchedSec)}s`;
       const { metrics } = runScenario(
         resolved(JSON.stringify(scenario), { ...set, 'stop.after': after }),
         OPTIONS,
@@ -143,7 +154,8 @@ property('a drill does not say "no impact" if its failure adds unanswered reques
     const unanswered = unansweredWith(planned);
     const isLoad = ({ path }: { path: string }): boolean => /^workload\.(?!streams|count)/.test(path);
     const withoutFailure = [...planned.filter((each) => !isLoad(each)), { path: 'faults', value: '[]' }];
-    const addsUnanswered = unanswered > 0 && unanswered > unansweredWith(withoutFailure);
+    const addsUnanswered =
+      unanswered > 0 && unanswered > Math.max(unansweredWith(withoutFailure), usualQueueLength(scenario, after));
     const hasNoImpact = read('drill.txt').includes('no impact');
 
     saw('the failure added unanswered requests', addsUnanswered);
@@ -202,8 +214,12 @@ property('recovery does not end while newly due requests still queue or go unans
     const recovery = metrics['recovery'];
     if (recovery === undefined || recovery.isLowerBound || unanswered.length === 0) return;
 
+    const sent = unanswered.filter(({ kind }) => !kind.isQueued);
+    const charged = unanswered.length - sent.length > usualQueueLength(scenario, '20s') ? unanswered : sent;
+    if (charged.length === 0) return;
+
     saw('it recovered although earlier requests hung');
-    expect(max(unanswered, ({ sinceUs }) => sinceUs)).toBeLessThanOrEqual(injectionUs! + 1e6 * recovery.value + 1);
+    expect(max(charged, ({ sinceUs }) => sinceUs)).toBeLessThanOrEqual(injectionUs! + 1e6 * recovery.value + 1);
     if (scenario === HANGING) expect(recovery.value).toBeCloseTo(5, 1);
   },
 });

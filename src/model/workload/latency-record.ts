@@ -33,6 +33,7 @@ export function requestKind(name: RequestName, stream?: string): RequestKind {
   const streamMetrics = (metric: string): readonly string[] => (stream === undefined ? [] : [`${metric}_${stream}`]);
   return {
     name: stream === undefined ? name : `${stream}/${name}`,
+    stream,
     counter: 'unanswered',
     latencies: [`${name}_latency`, 'wait', ...streamMetrics('latency')],
     errors: ['errors', ...streamMetrics('errors')],

@@ -10,6 +10,8 @@ import type { ApiVerb } from './events.js';
 export interface RequestKind {
   /** Unique in the run. The name is not read before the request or the run ends. */
   readonly name: string;
+  /** The stream of a mixed workload that sends them. */
+  readonly stream?: string | undefined;
   /** The metric that counts unanswered requests of this kind; undefined for work made of other requests, such as a pod's start. */
   readonly counter: 'unanswered' | 'api_calls_unanswered' | undefined;
   /** Whether these are a user's calls of the Kubernetes API, which `user_calls_unanswered` counts too. */

@@ -9,7 +9,8 @@ import { meanLatencyMs, type RequestGroup } from '../judging/lasting-change.js';
 import { Sample } from '../measuring/sample.js';
 import { dueUsOf, LatencySampler, type UsualLatency } from '../measuring/usual-latency.js';
 import type { RunResult } from '../result.js';
-import type { SeenRequest } from './request-log.js';
+import type { RunTimes, SeenRequest } from './request-log.js';
+import { type UsualQueues, usualQueuesOf, withoutUsualQueues } from './usual-queues.js';
 
 /** The minimum length of the run without faults from which a baseline is taken. */
 export const QUIET_RUN_US = 20_000_000;
@@ -25,6 +26,8 @@ export interface DrillBaseline {
   /** The normal latencies, by which an outage is told from a slow cluster. */
   readonly usual: UsualLatency;
   readonly failedRatio: number;
+  /** The queues that streams have without a failure. */
+  readonly queues?: UsualQueues;
   /** Size of the leader's database file at the end of the run; undefined if it is almost empty. */
   readonly databaseBytes?: number | undefined;
   /** Trends that are extended beyond the run, such as the time until the database is full. */
@@ -64,6 +67,12 @@ export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
     limitsUs: Object.fromEntries(limits),
     failedRatio: requests.length === 0 ? 0 : failed / requests.length,
   };
+}
+
+/** Like `baselineOf`, for a run whose streams may have queues. */
+export function baselineWithQueues(requests: readonly SeenRequest[], times: RunTimes): DrillBaseline {
+  const queues = usualQueuesOf(requests, times);
+  return { ...baselineOf(withoutUsualQueues(requests, queues, times)), queues };
 }
 
 /** A request as a group of one, for functions that take aggregated requests. */

@@ -4,6 +4,12 @@ import type { SeenRequest } from '../measuring/usual-latency.js';
 
 export type { SeenRequest };
 
+/** When the workload began, and the present time: the end of the run, or the time of a check while it is still going on. */
+export interface RunTimes {
+  readonly startUs: number;
+  readonly endUs: number;
+}
+
 /**
  * Keeps the requests of a run as its users know them: the calls of the API in a Kubernetes cluster, otherwise the requests to etcd.
  * Make it before the run begins.
@@ -29,8 +35,9 @@ export class RequestLog {
     const unanswered = this.tracker.unanswered().flatMap(({ kind, sinceUs, waitedUs, entry }): SeenRequest[] => {
       if (entry !== undefined) return this.isLogged(entry) ? [entry.seen()] : [];
       const nowUs = sinceUs + waitedUs;
+      const times = { dueUs: sinceUs, sentUs: nowUs, endedUs: nowUs };
       return [
-        { kind: kind.name, isWrite: false, dueUs: sinceUs, sentUs: nowUs, endedUs: nowUs, outcome: 'unanswered' },
+        { kind: kind.name, stream: kind.stream, isQueued: true, isWrite: false, ...times, outcome: 'unanswered' },
       ];
     });
     return [...this.ended, ...unanswered].filter(({ sentUs }) => sentUs >= startUs);
@@ -42,15 +49,15 @@ export class RequestLog {
   }
 }
 
-/** Repeats a run without its faults, and returns its requests. @param lengthUs as in `withoutFaults` */
+/** Repeats a run without its faults, and returns its requests and times. @param lengthUs as in `withoutFaults` */
 export function requestsWithoutFaults(
   withoutFaults: MeasuredRun['withoutFaults'],
   workload: string,
   lengthUs?: number,
-): readonly SeenRequest[] {
+): RunTimes & { readonly requests: readonly SeenRequest[] } {
   let log: RequestLog | undefined;
-  const { startUs } = withoutFaults((tracker) => {
+  const { startUs, endUs } = withoutFaults((tracker) => {
     log = new RequestLog(tracker, workload);
   }, lengthUs);
-  return log!.requests(startUs);
+  return { requests: log!.requests(startUs), startUs, endUs };
 }

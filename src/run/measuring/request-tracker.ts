@@ -106,9 +106,11 @@ export class TrackedRequest implements CallEntry {
     const { request, apiCall, isWrite, dueUs, sentUs, endedUs } = this;
     const kind = request === undefined ? `${apiCall!.verb} ${apiCall!.resource}` : kindOf(request);
     const { nowUs } = this.tracker.cluster.simulator;
-    if (endedUs > nowUs) return { kind, isWrite, dueUs, sentUs, endedUs: nowUs, outcome: 'unanswered' };
+    const stream = this.kind?.stream;
+    if (endedUs > nowUs) return { kind, stream, isWrite, dueUs, sentUs, endedUs: nowUs, outcome: 'unanswered' };
     return {
       kind,
+      stream,
       isWrite,
       dueUs,
       sentUs,

@@ -12,6 +12,10 @@ export interface SeenRequest {
   readonly isWrite: boolean;
   /** When its caller wanted to send it, which may be long before it could; default: `sentUs`. */
   readonly dueUs?: number;
+  /** The stream of a mixed workload that it belongs to. */
+  readonly stream?: string | undefined;
+  /** Set if it was still in its stream's queue when the run ended. `sentUs` is then that time. */
+  readonly isQueued?: boolean;
   readonly sentUs: number;
   /** When it was answered or had failed; the end of the run if neither had happened by then. */
   readonly endedUs: number;

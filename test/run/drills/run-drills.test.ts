@@ -1,7 +1,9 @@
 // @module-tag long
 import { expect, it } from 'vitest';
 import { drillsNamed } from '../../../src/run/drills/index.js';
+import { runScenario } from '../../../src/run/run.js';
 import { firstReplications, Study } from '../../../src/run/study/study.js';
+import { OPTIONS, resolved } from '../scenarios.js';
 
 const TEXT = `
 name: test
@@ -63,4 +65,42 @@ it('a drill counts failed calls until the load balancer removes the API server w
   expect(impact.recoverySec).toBeGreaterThan(10);
   expect(impact.recoverySec).toBeLessThan(30);
   expect(impact.failedRequests).toBeGreaterThan(3 * 10);
+});
+
+const withStreams = (streams: string): string => `
+name: test
+cluster: { members: 3, leader: m1, disk: ssd }
+network: { members: { egress: { delay: 15ms } } }
+workload: { kind: mixed, streams: { ${streams} } }
+client: { request-timeout: 2s }
+`;
+
+it('a busy but stable queue is no failed request in a drill', async () => {
+  const { rows } = await run(['slow-disk'], withStreams('app: { operation: put, rate: 14/s, callers: 1 }'), 20);
+  expect(rows[0]!.seen.map(({ impact }) => impact.failedRequests)).toEqual(new Array(20).fill(0));
+});
+
+it('a busy but stable queue does not prevent a recovery', () => {
+  const text = `${withStreams('app: { operation: put, rate: 13/s, callers: 1 }')}
+faults: [{ at: 5s, action: slow-disk, target: m3, for: 1s }]
+measure: [recovery]
+stop: { after: 60s }`;
+  const { metrics } = runScenario(resolved(text, { seed: '12' }), OPTIONS).result;
+  expect(metrics['unanswered']!.value).toBeGreaterThan(0);
+  expect(metrics['recovery']!.value).toBe(0);
+  expect(metrics['recovery']!.isLowerBound).toBeFalsy();
+});
+
+it('a backlog that builds up without a failure counts only against a drill that makes it much longer', async () => {
+  const text = withStreams('app: { operation: put, rate: 50/s }, batch: { operation: put, rate: 100/s, callers: 1 }');
+  const { rows } = await run(['leader-dies', 'leader-defragmented', 'twice-the-load'], text, 1);
+  const [death, defragmentation, doubled] = rows.map(({ seen }) => seen[0]!.impact);
+  // At most the requests of the outage and of one request timeout can fail.
+  expect(death!.failedRequests).toBeLessThan(200);
+  expect(death!.recoverySec).toBeLessThan(5);
+  expect(death!.watchedSec).toBeLessThan(20);
+  expect(defragmentation).toMatchObject({ failedRequests: 0, recoverySec: 0 });
+  // Another 100 operations per second queue for 12 s.
+  expect(doubled!.failedRequests).toBeGreaterThan(900);
+  expect(doubled!.failedRequests).toBeLessThan(1300);
 });

@@ -1,0 +1,40 @@
+import { describe, expect, it } from 'vitest';
+import type { SeenRequest } from '../../../src/run/drills/request-log.js';
+import { usualQueuesOf, withoutUsualQueues } from '../../../src/run/drills/usual-queues.js';
+
+const until = (sec: number) => ({ startUs: 0, endUs: sec * 1e6 });
+
+/** One operation is due every second, and one caller takes `serviceSec` for each. */
+function stream(name: string, serviceSec: number, lengthSec: number): SeenRequest[] {
+  const { endUs } = until(lengthSec);
+  return Array.from({ length: lengthSec }, (_, i): SeenRequest => {
+    const operation = { kind: 'put', stream: name, isWrite: true, dueUs: i * 1e6 };
+    const sentUs = i * Math.max(1, serviceSec) * 1e6;
+    if (sentUs < endUs) return { ...operation, sentUs, endedUs: sentUs + serviceSec * 1e6, outcome: 'succeeded' };
+    return { ...operation, isQueued: true, sentUs: endUs, endedUs: endUs, outcome: 'unanswered' };
+  });
+}
+
+const QUEUES = usualQueuesOf([...stream('batch', 2, 20), ...stream('app', 0.5, 20)], until(20));
+const chargedQueue = (requests: readonly SeenRequest[], sec: number): number =>
+  withoutUsualQueues(requests, QUEUES, until(sec)).filter(({ isQueued }) => isQueued).length;
+
+describe('beside a stream that is overloaded without a failure', () => {
+  it.each([10, 20, 200])('its usual queue is not charged after %i s', (sec) => {
+    expect(chargedQueue(stream('batch', 2, sec), sec)).toBe(0);
+  });
+
+  it('a much longer queue is charged with its excess', () => {
+    expect(chargedQueue(stream('batch', 10, 20), 20)).toBe(18 - 10);
+  });
+
+  it('its queue is charged while a caller hangs', () => {
+    const [first, ...others] = stream('batch', 2, 20);
+    expect(chargedQueue([{ ...first!, outcome: 'unanswered' }, ...others], 20)).toBe(1);
+  });
+
+  it("another stream's queue is charged in full", () => {
+    const requests = stream('app', 2, 20);
+    expect(withoutUsualQueues(requests, QUEUES, until(20))).toEqual(requests);
+  });
+});
