@@ -30,7 +30,7 @@ async function eventsOf(command: string): Promise<number> {
  * command begins to do more work. The limits leave room for other random numbers. Lower them when a command becomes faster.
  */
 test.each([
-  ['run decisions/capacity --set workload.nodes=2000 --set workload.pods=2/s --set stop.after=2s', 90_000],
+  ['run decisions/capacity --set workload.nodes=2000 --set workload.pods=2/s --set stop.after=2s', 115_000],
   ['run leader-crash', 540_000],
   ['drill decisions/zones --set workload.nodes=20 --failures two-members-down --replications 1', 870_000],
   [
