@@ -12,7 +12,7 @@ export interface RunTimes {
 
 /**
  * Keeps the requests of a run as its users know them: the calls of the API in a Kubernetes cluster, otherwise the requests to etcd.
- * Make it before the run begins.
+ * Create the log before the run begins.
  */
 export class RequestLog {
   private readonly ended: SeenRequest[] = [];

@@ -24,7 +24,7 @@ export type UsualQueues = Readonly<Record<string, UsualQueue>>;
 
 /** An overloaded stream's queue is never empty after this share of the stream's time. */
 const FILLING_SHARE = 0.25;
-/** Chance alone makes a queue up to this many times as long as in the baseline. */
+/** A queue of up to this many times the baseline's length is put down to chance. The value is assumed, not measured. */
 const USUAL_SPREAD = 1.5;
 
 const queuedUsOf = (request: SeenRequest): number => request.sentUs - dueUsOf(request);

@@ -25,7 +25,7 @@ export function isCutShort(own: MetricValues, reference: MetricValues): boolean 
   return difference !== 0 && remaining / difference < MIN_REMAINING_RATIO;
 }
 
-/** Whether a metric is about the starts of pods. What it leaves out are then no requests, but pods that never started. */
+/** Whether a metric is about the starts of pods. Such a metric leaves out pods that never started, rather than unanswered requests. */
 export const isPodStart = (metric: string): boolean => metric.startsWith('pod_start');
 
 /** Whether the metric would be higher in one of these runs if its unanswered requests counted. */

@@ -29,11 +29,7 @@ export interface CoreScheduleOptions extends FixedCoreSettings {
   readonly settings?: FixedCoreSettings;
 }
 
-/**
- * Random schedules (a cluster's settings, requests and faults) for complete etcd members, as `etcdsim check` draws them.
- *
- * @throws TypeError if `faults` or `withoutFaults` names a fault that does not exist
- */
+/** Random schedules (a cluster's settings, requests and faults) for complete etcd members, as `etcdsim check` draws them. */
 export function schedules(fc: FastCheck, options: ScheduleOptions = {}): Arbitrary<Schedule> {
   const { settings: nested, actions: earlierFaults, faults: _faults, withoutFaults: _without, ...flat } = options;
   const reader = {

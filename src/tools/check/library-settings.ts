@@ -99,7 +99,7 @@ function settingForScenarioKey(
   return found?.[0];
 }
 
-/** The setting of complete members that `name` stands for, if it is one or a scenario's name for one. */
+/** Finds a setting of complete members by its own name, or by the key that sets the same thing in a scenario. */
 export function memberSettingFor(name: string): string | undefined {
   return Object.hasOwn(MEMBER_SETTINGS, name) ? name : settingForScenarioKey(name, MEMBER_SETTINGS);
 }
