@@ -7,6 +7,10 @@
 import type { KeyValue } from '../../api/index.js';
 import type { ApiObject } from '../apiserver/api-call.js';
 
+/** The prefixes of the keys in etcd. */
+export const DEPLOYMENTS = '/registry/deployments/';
+export const REPLICA_SETS = '/registry/replicasets/';
+
 /** The state stored in a value. A prefilled pod gets a default; for other objects without a state, the result is undefined. */
 export function stateOf<State>(kv: KeyValue): State {
   const { state } = kv.value as Partial<ApiObject<State>>;

@@ -11,10 +11,12 @@ import type { StoredObject } from '../apiserver/store-objects.js';
 import { API_TIMEOUT_US } from '../apiserver/timing.js';
 import { leaseName, type NodeStatus, nodeName } from './kubelet/kubelet.js';
 import {
+  DEPLOYMENTS,
   type DeploymentState,
   type EndpointsState,
   type JobState,
   type PodState,
+  REPLICA_SETS,
   type ReplicaSetState,
   replicaSetName,
   SIZE_BYTES,
@@ -96,7 +98,7 @@ export class RunningObjects {
     const { replicas, services } = this.shape;
     if (services) yield { resource: 'services/specs', name, state: {}, sizeBytes: SIZE_BYTES.service };
     const set: ReplicaSetState = {
-      owner: `/registry/deployments/${name}`,
+      owner: DEPLOYMENTS + name,
       template: 1,
       replicas,
       generation: 1,
@@ -104,7 +106,7 @@ export class RunningObjects {
     };
     const setName = replicaSetName(name, 1);
     const pods = Array.from({ length: replicas }, (_, pod) => `${setName}-${String(pod + 1).padStart(5, 'a')}`);
-    for (const pod of pods) yield this.pod(pod, `/registry/replicasets/${setName}`);
+    for (const pod of pods) yield this.pod(pod, REPLICA_SETS + setName);
     yield { resource: 'replicasets', name: setName, state: set, sizeBytes: SIZE_BYTES.replicaSet(set) };
     const state: DeploymentState = {
       template: 1,

@@ -10,12 +10,17 @@ import type { ApiCallResult } from '../../apiserver/api-call.js';
 import type { ApiClient } from '../../apiserver/api-client.js';
 import { retryQueue } from '../../apiserver/work-queue.js';
 import { EventRecorder } from '../event-recorder.js';
-import { type DeploymentState, type ReplicaSetState, replicaSetName, SIZE_BYTES, stateOf } from '../object-state.js';
+import {
+  DEPLOYMENTS,
+  type DeploymentState,
+  REPLICA_SETS,
+  type ReplicaSetState,
+  replicaSetName,
+  SIZE_BYTES,
+  stateOf,
+} from '../object-state.js';
 import { WORKERS } from '../timing.js';
 import type { Informer } from './informer.js';
-
-const DEPLOYMENTS = '/registry/deployments/';
-const REPLICA_SETS = '/registry/replicasets/';
 
 interface DeploymentControllerParts {
   readonly client: ApiClient;

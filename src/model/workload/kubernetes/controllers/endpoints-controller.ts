@@ -3,6 +3,7 @@ import type { KeyValue } from '../../../api/index.js';
 import type { ApiClient } from '../../apiserver/api-client.js';
 import { retryQueue } from '../../apiserver/work-queue.js';
 import {
+  DEPLOYMENTS,
   type EndpointsState,
   isReady,
   type PodState,
@@ -49,7 +50,7 @@ export class EndpointsController {
       slicesQueue.add(service);
     };
     const addServiceOf = (set: KeyValue | undefined): void => {
-      const service = set && stateOf<ReplicaSetState>(set).owner.replace('/registry/deployments/', SERVICES);
+      const service = set && stateOf<ReplicaSetState>(set).owner.replace(DEPLOYMENTS, SERVICES);
       if (service !== undefined && services.get(service) !== undefined) add(service);
     };
 
@@ -123,7 +124,7 @@ export class EndpointsController {
 
   private readyPods(service: string): string[] {
     const { replicaSets, pods } = this.parts;
-    const deployment = service.replace(SERVICES, '/registry/deployments/');
+    const deployment = service.replace(SERVICES, DEPLOYMENTS);
     return replicaSets
       .ownedBy(deployment)
       .flatMap(({ key }) => pods.ownedBy(key))

@@ -11,13 +11,10 @@
 import type { Process } from '../../../../engine/index.js';
 import type { KeyValue } from '../../../api/index.js';
 import type { ApiClient } from '../../apiserver/api-client.js';
-import { prefixOf } from '../../apiserver/resource-keys.js';
-import { type PodState, stateOf } from '../object-state.js';
+import { type PodState, REPLICA_SETS, stateOf } from '../object-state.js';
 import { deletePod } from '../pods.js';
 import type { NodeRecord } from '../records/cluster-metrics.js';
 import { TOLERATION_US } from '../timing.js';
-
-const REPLICA_SETS = prefixOf('replicasets');
 
 interface EvictionParts {
   readonly client: ApiClient;

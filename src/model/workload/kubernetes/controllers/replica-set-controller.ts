@@ -6,6 +6,7 @@ import { EventRecorder } from '../event-recorder.js';
 import {
   isReady,
   type PodState,
+  REPLICA_SETS,
   type ReplicaSetState,
   type ReplicaSetStatus,
   SIZE_BYTES,
@@ -14,8 +15,6 @@ import {
 import { createPod, deletePod } from '../pods.js';
 import { WORKERS } from '../timing.js';
 import type { Informer } from './informer.js';
-
-const REPLICA_SETS = '/registry/replicasets/';
 
 interface ReplicaSetControllerParts {
   readonly client: ApiClient;
