@@ -34,7 +34,7 @@ export interface DrillBaseline {
   readonly projections?: RunResult['metrics'];
 }
 
-/** A request's latency, including its time in the client's queue. */
+/** A request's latency, including the time in the client's queue that it is charged with (usual-queues.ts). */
 export const waitUsOf = (request: SeenRequest): number => request.endedUs - dueUsOf(request);
 
 /** A request's latency as a multiple of its kind's limit: above 1, it is slow. 0 if the baseline has no such request. */

@@ -104,3 +104,44 @@ it('a backlog that builds up without a failure counts only against a drill that 
   expect(doubled!.failedRequests).toBeGreaterThan(900);
   expect(doubled!.failedRequests).toBeLessThan(1300);
 });
+
+it("one stream's queue does not hide that a fault slows down another stream", () => {
+  const streams = 'app: { operation: put, rate: 20/s }, import: { operation: put, rate: 100/s, callers: 4, for: 1s }';
+  const text = `${withStreams(streams)}
+faults: [{ at: 15s, action: egress-delay, target: m1, delay: 200ms, for: 10s }]
+measure: [recovery]
+stop: { after: 40s }`;
+  const { metrics } = runScenario(resolved(text), OPTIONS).result;
+  expect(metrics['recovery']!.value).toBeCloseTo(10, 0);
+});
+
+it("one stream's queue does not hide a short stall in a drill's p99", async () => {
+  const streams = 'app: { operation: put, rate: 50/s }, batch: { operation: put, rate: 12/s, callers: 1, to: m2 }';
+  const text = withStreams(streams).replace('disk: ssd', 'disk: ssd, prefill: { size: 100MB, keys: 10000 }');
+  const { rows } = await run(['leader-defragmented'], text, 1);
+  const { before, during } = rows[0]!.seen[0]!.impact;
+  // A put at a follower takes five one-way delays of 15 ms, and the defragmentation about 0.5 s.
+  expect(before!.p99Ms).toBeLessThan(100);
+  expect(during!.p99Ms).toBeGreaterThan(400);
+});
+
+it.each([15, 19, 21, 30])(
+  'a harmless failure that outlasts the baseline needs no recovery, with one caller for %i puts per second',
+  async (rate) => {
+    const text = withStreams(`app: { operation: put, rate: ${rate}/s, callers: 1, to: m1 }`);
+    const { rows } = await run(['follower-silent'], text);
+    for (const { impact } of rows[0]!.seen) {
+      expect(impact).toMatchObject({ failedRequests: 0, recoverySec: 0 });
+      expect(impact.during!.p99Ms).toBeLessThan(1.1 * impact.before!.p99Ms);
+    }
+  },
+);
+
+it('a recovery lasts until the backlog of an outage is almost gone', () => {
+  const text = `${withStreams('app: { operation: put, rate: 10/s, arrivals: even, callers: 1, to: m1 }')}
+faults: [{ at: 5s, action: pause, target: m1, for: 800ms }]
+measure: [recovery]`;
+  const { metrics } = runScenario(resolved(text, { 'stop.after': '20s' }), OPTIONS).result;
+  // A put takes three one-way delays, so the caller is busy for 46 % of the time and catches up after 0.8 s / (1 - 0.46).
+  expect(Math.abs(metrics['recovery']!.value - 0.8 / (1 - 0.46))).toBeLessThan(0.2);
+});

@@ -20,8 +20,15 @@ const chargedQueue = (requests: readonly SeenRequest[], sec: number): number =>
   withoutUsualQueues(requests, QUEUES, until(sec)).filter(({ isQueued }) => isQueued).length;
 
 describe('beside a stream that is overloaded without a failure', () => {
-  it.each([10, 20, 200])('its usual queue is not charged after %i s', (sec) => {
+  it.each([10, 20])('its usual queue is not charged after %i s', (sec) => {
     expect(chargedQueue(stream('batch', 2, sec), sec)).toBe(0);
+  });
+
+  it('a wait is charged with its excess if it is over 1.5 times the longest usual one, which is 10 s', () => {
+    const waits = withoutUsualQueues(stream('batch', 2, 36), QUEUES, until(36))
+      .filter(({ isQueued }) => !isQueued)
+      .map(({ sentUs, dueUs }) => (sentUs - dueUs!) / 1e6);
+    expect(waits).toEqual([...new Array(16).fill(0), 6, 7]);
   });
 
   it('a much longer queue is charged with its excess', () => {
