@@ -297,6 +297,24 @@ describe('a unit that is not in the folder of its environment files', () => {
   });
 });
 
+test("one node's environment file does not discard the other nodes' drop-ins of a shared unit", () => {
+  const dropIns = NODES.map((node) => [
+    `${node.name}/etcd.service.d/override.conf`,
+    unit(
+      ...variablesOf(node)
+        .trim()
+        .split('\n')
+        .map((line) => `Environment=${line}`),
+    ),
+  ]);
+  const { scenario } = imported({
+    'etcd.service': unit('EnvironmentFile=-/etc/default/etcd', 'ExecStart=/usr/bin/etcd'),
+    'cp1/etcd.env': 'ETCD_QUOTA_BACKEND_BYTES=8589934592\n',
+    ...Object.fromEntries(dropIns),
+  });
+  expect(scenario.cluster.members.map(({ raft }) => raft.electionTimeoutUs / 1000)).toEqual([1000, 1000, 5000]);
+});
+
 test('a Talos patch in a folder of patches overrides the machine file beside that folder', () => {
   const { scenario, warnings } = imported({
     members: recorded('cp1/members.txt'),
