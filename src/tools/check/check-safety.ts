@@ -26,7 +26,7 @@ import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../sear
 import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../search/members/schedule.js';
 import { counterexampleOf } from '../../search/search.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
-import { chosenFaults, type FaultChoice, knownSettings, memberSettingFor } from './library-settings.js';
+import { balancerShape, chosenFaults, type FaultChoice, knownSettings, memberSettingFor } from './library-settings.js';
 import { waivedProperties } from './waivers.js';
 
 /** What to check; default: etcd, against the built-in properties. All runs share these objects. */
@@ -99,6 +99,7 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   const constraints = { settings: { ...settings, ...variantSetting }, ...(actions && { actions }) };
   const { core, members: runs } = budgetOf(options);
   const problems = settingsShape({ ...PLAIN_SETTINGS, ...options.settings, ...variantSetting }, 'settings');
+  problems.push(...balancerShape(settings, 'settings'));
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
   if (problems.length > 0) throw new TypeError(problems.join('\n'));
 
@@ -147,7 +148,8 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
     warnOnce(
       `checkSchedule runs this schedule without its variant ${recorded.name}; pass that as the option "variant"`,
     );
-  knownSettings(settings, { functionName: 'checkSchedule', level });
+  const [problem] = balancerShape(knownSettings(settings, { functionName: 'checkSchedule', level }), 'settings');
+  if (problem !== undefined) throw new TypeError(problem);
   const withVariant = { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule;
   const { violation, needsClock } = runAtItsLevel(withVariant, { plugIns, waived });
   const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);

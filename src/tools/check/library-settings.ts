@@ -54,10 +54,10 @@ export function validSettings(given: object | undefined, reader: SettingsReader)
 }
 
 /** The shape of stored settings accepts any balancer's name, but a drawn schedule can run only a built-in one. */
-function balancerShape({ balancer }: Values): readonly string[] {
+export function balancerShape({ balancer }: { readonly balancer?: unknown }, path: string): readonly string[] {
   const names = balancers.map(({ name }) => name);
-  if (names.includes(balancer as string)) return [];
-  return [`.balancer: expected one of ${names.join(', ')}, found ${describe(balancer)}`];
+  if (balancer === undefined || names.includes(balancer as string)) return [];
+  return [`${path}.balancer: expected one of ${names.join(', ')}, found ${describe(balancer)}`];
 }
 
 /** Joins the two forms of settings. Where they differ, `preferred` counts. */

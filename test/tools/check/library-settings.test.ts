@@ -130,6 +130,13 @@ test('schedules ignores a flat balancer that does not exist, with a warning', ()
   expect(warnings).toEqual([expect.stringContaining('ignores the setting balancer: expected one of round-robin')]);
 });
 
+test('a nested balancer that does not exist is an error that lists the balancers', async () => {
+  const settings = { balancer: 'roundrobin' };
+  const expected = 'settings.balancer: expected one of round-robin';
+  await expect(checkSafety({ runs: 1, settings })).rejects.toThrow(expected);
+  expect(() => checkSchedule(sample(schedules(fc, { settings }), 1)[0]!)).toThrow(expected);
+});
+
 test('checkSchedule reports a violation that comes before all members of the core have started', () => {
   const start = () => ({ after: () => 'too early' });
   const invariants = [{ property: 'Early', meaning: 'fails at once', levels: ['core' as const], start }];
