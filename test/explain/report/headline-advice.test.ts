@@ -27,6 +27,17 @@ test('a count of slow calls does not hide a clear winner in the mean latency', (
 });
 
 test.each([
+  ['100ms', '500ms'],
+  ['500ms', '100ms'],
+])("the users' latency stays the headline if every call is refused at one of the delays %s and %s", (...delays) => {
+  const swept = madeUpSweep({ [DELAY]: delays, ...BALANCERS }, ([delay, balancer], replication) => {
+    const latency = (balancer === 'pick-leader' ? 300 : 440) + replication;
+    return delay === '500ms' ? { api_calls_refused: 60 } : { user_latency_mean: latency };
+  });
+  expect(sweepAnswer(swept).focus.metric).toBe('user_latency_mean');
+});
+
+test.each([
   ['total', [33, 33, 48], true],
   ['rollout', [33, 33, 48], true],
   ['benchmark_requests_per_second', [33, 33, 48], true],
