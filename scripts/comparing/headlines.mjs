@@ -70,6 +70,9 @@ export const FIXED_SWEEPS = [
 /** The words of a table's last column that name a winner, and whether that is the row's design or the baseline. */
 const WINNERS = { faster: 'design', better: 'design', slower: 'baseline', worse: 'baseline' };
 
+/** The first word of a row's result. */
+const RESULT = / {2}(faster|slower|better|worse|higher|lower|identical|not|too)\b/;
+
 /** How each kind of advice begins or is recognised, in any release. */
 const ADVICE = {
   'add replications': /add replications|more replications/i,
@@ -80,17 +83,15 @@ const ADVICE = {
 
 /** Reads the headline from the output of `etcdsim sweep`. Without a table of comparisons, it has only the advice. */
 export function headlineOf(text) {
-  const table = /^(.+), compared with (.+)\n.*result\n((?:.+\n)+)/m.exec(text);
+  const table = /^(.+), compared with (.+)\n.* result\b.*\n((?:.+\n)+)/m.exec(text);
   const [, metric = 'none', baseline = 'none', rows = ''] = table ?? [];
-  const results = rows
-    .trimEnd()
-    .split('\n')
-    .map((row) => row.split(/ {2,}/).at(-1));
+  // A line without a result continues the headings or the row above it.
+  const results = rows.split('\n').flatMap((row) => RESULT.exec(row)?.[1] ?? []);
   const words = text.replace(/\s+/g, ' ');
   return {
     metric,
     baseline,
-    winners: results.map((result) => WINNERS[result.replace('*', '')] ?? 'none'),
+    winners: results.map((result) => WINNERS[result] ?? 'none'),
     advice: Object.keys(ADVICE).filter((kind) => ADVICE[kind].test(words)),
   };
 }

@@ -89,6 +89,7 @@ test('compare-builds reads the headline of a real sweep, and reports each part o
   const kindsAfter = (text: string) =>
     changedHeadline(headline, headlineOf(text)).map(({ kind }: { kind: string }) => kind);
   expect(kindsAfter(stdout)).toEqual([]);
+  expect(kindsAfter(stdout.replace(/result\n/, 'result  successful\ndelay  only\n'))).toEqual([]);
   expect(kindsAfter(stdout.replace(/slower$/m, 'faster'))).toEqual(['a winner is reversed']);
   expect(kindsAfter(stdout.replaceAll('Request latency', 'Throughput'))).toEqual(['the metric changes']);
   expect(kindsAfter(stdout.replace('compared with', 'compared with m1 and'))).toEqual(['the compared axis changes']);
