@@ -9,3 +9,8 @@ test.each(readdirSync(FOLDER))('the regression schedule %s runs without a violat
   const schedule = JSON.parse(readFileSync(new URL(file, FOLDER), 'utf8'));
   expect(runAtItsLevel(schedule).violation).toBeUndefined();
 });
+
+test('a stored schedule of an earlier edition keeps the clients of that edition', () => {
+  const schedule = JSON.parse(readFileSync(new URL('two-connections.json', FOLDER), 'utf8'));
+  expect(runAtItsLevel({ ...schedule, edition: 5 }).violation?.property).toBe('Watch Reliable');
+});

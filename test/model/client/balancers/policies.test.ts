@@ -70,6 +70,16 @@ describe('pick-first', () => {
     expect(during(result, 'm3', 0, 10)).toBe(0);
   });
 
+  it('tries the endpoints in turn after a failure, without waiting for the back-off of the failed one', () => {
+    const result = run('pick-first', {
+      cluster: '{ members: 5, leader: m5, disk: memory }',
+      'network.hosts.m1.egress.delay': '20ms',
+      faults: '[{at: 1s, action: crash, target: m1}, {at: 3s, action: crash, target: m2}]',
+    });
+    // Two refusals and one new connection take a few round trips of 25 ms at most. A back-off would take 1 s.
+    expect(result.metrics['longest_gap']!.value).toBeLessThan(200);
+  });
+
   it('starts at a random endpoint if `shuffle` is set', () => {
     const used = Array.from({ length: 12 }, (_, i) =>
       received(run('{name: pick-first, shuffle: true}', { 'workload.count': '10' }, i), 'put').findIndex((n) => n > 0),
