@@ -35,7 +35,7 @@ test('a running sweep locks its folder against other sweeps until its process is
 test.each([
   ['on another machine', { pid: 7, host: 'another-machine' }],
   ['whose PID another local process has reused', { pid: process.ppid, host: hostname() }],
-])('a lock is taken over from a dead process %s', async (_, owner) => {
+])('a lock is taken over from a dead process %s', { tags: 'long' }, async (_, owner) => {
   const folder = emptyFolder();
   writeFileSync(join(folder, LOCK), JSON.stringify(owner));
   const unlock = await lockFolder(folder, { patienceMs: 1500 });

@@ -46,7 +46,7 @@ function rowsOf(file: string): readonly (readonly string[])[] {
 }
 
 describe('docs/guides/experiments.md', () => {
-  test('the example rows match the actual CSV output', async () => {
+  test('the example rows match the actual CSV output', { tags: 'long' }, async () => {
     expect(rowsOf('results/mine/runs.csv')).toContainEqual(
       exampleRow('The columns')
         .filter((cell) => !/^`(?!ms)/.test(cell))

@@ -10,7 +10,7 @@ it('the cross-platform build check passes on the current platform', () => {
 });
 
 describe('two processes', () => {
-  it('print identical output for the same scenario', () => {
+  it('print identical output for the same scenario', { tags: 'long' }, () => {
     const print = () =>
       execFileSync(process.execPath, [`${ROOT}dist/main.js`, 'run', 'hello', '--format', 'json'], {
         encoding: 'utf8',

@@ -278,7 +278,7 @@ describe('--raft error handling', () => {
     [`replay ${SCHEDULE} --raft PROGRAM --safety-only`, 'needs a newer program'],
     ['check --without store-term-frist', 'did you mean store-term-first?'],
     ['replay test/released/1.0.0-8ffd0e43/counterexample-core.json --raft PROGRAM', 'cannot be combined with a mutant'],
-  ])('%s exits with a usage error', async (line, problem) => {
+  ])('%s exits with a usage error', { tags: 'long' }, async (line, problem) => {
     const outcome = await invoke(...line.split(' ').map((word) => (word === 'PROGRAM' ? programOf(GREETS) : word)));
     expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(problem) });
   });

@@ -54,7 +54,7 @@ describe('the playground server', () => {
 });
 
 describe('playground --serve', () => {
-  test.runIf(IS_POSIX)('serves the page on loopback until Ctrl-C', async () => {
+  test.runIf(IS_POSIX)('serves the page on loopback until Ctrl-C', { tags: 'long' }, async () => {
     const { child, ended } = start(['playground', '--serve', '--port', '0']);
     onTestFinished(() => void child.kill('SIGKILL'));
     const address = String(await once(child.stdout, 'data')).trim();
