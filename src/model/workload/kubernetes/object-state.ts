@@ -7,7 +7,7 @@
 import type { KeyValue } from '../../api/index.js';
 import type { ApiObject } from '../apiserver/api-call.js';
 
-/** The prefixes of the keys in etcd. */
+/** The prefixes of the keys under which etcd stores Deployments and ReplicaSets. */
 export const DEPLOYMENTS = '/registry/deployments/';
 export const REPLICA_SETS = '/registry/replicasets/';
 

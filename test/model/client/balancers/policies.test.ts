@@ -76,7 +76,7 @@ describe('pick-first', () => {
       'network.hosts.m1.egress.delay': '20ms',
       faults: '[{at: 1s, action: crash, target: m1}, {at: 3s, action: crash, target: m2}]',
     });
-    // Two refusals and one new connection take a few round trips of 25 ms at most. A back-off would take 1 s.
+    // A refusal and a new connection take only a few round trips. A back-off would take 1 s.
     expect(result.metrics['longest_gap']!.value).toBeLessThan(200);
   });
 
