@@ -44,6 +44,8 @@ test.each([
   '1.7.0-c1615d2d/counterexample-core.json',
   '1.7.0-c1615d2d/counterexample-members.json',
   '1.8.0-82f57f2c/counterexample-read-index.json',
+  '1.9.0-da543eef/counterexample-far.json',
+  '1.9.0-da543eef/counterexample-vote.json',
 ])('%s replays exactly as recorded', async (file) => {
   const { stderr } = await invokeBuilt(['replay', `test/released/${file}`]);
   expect(stderr).toMatch(/^the same as recorded$/m);
