@@ -1,15 +1,26 @@
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, extname, join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { DATED_STUDIES, recordSources, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.mjs';
+import { recordSources, sourcesOf, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.mjs';
 import { emptyFolder } from '../empty-folder.js';
 
-test('a result becomes stale when its own sources change, but not when the project is moved', () => {
-  const [original, root] = [emptyFolder(), emptyFolder()];
-  for (const folder of ['results/atlas', 'results/hedging', 'src/model', 'src/tools/atlas']) {
-    mkdirSync(join(original, folder), { recursive: true });
+/** Creates the given folders of results/, and an almost empty file or folder for each of their sources. */
+function projectWith(results: string[], root = emptyFolder()): string {
+  for (const name of results) {
+    mkdirSync(join(root, 'results', name), { recursive: true });
+    for (const source of sourcesOf(name)) {
+      const [path, constant] = source.split('#');
+      const isFile = extname(path) !== '';
+      mkdirSync(join(root, isFile ? dirname(path) : path), { recursive: true });
+      if (isFile) writeFileSync(join(root, path), constant === undefined ? '' : `const ${constant} = {};`);
+    }
   }
+  return root;
+}
+
+test('a result becomes stale when its own sources change, but not when the project is moved', () => {
+  const [original, root] = [projectWith(['atlas', 'hedging']), emptyFolder()];
   writeFileSync(join(original, 'src/model/costs.ts'), '85');
   for (const name of ['atlas', 'hedging']) recordSources(name, original);
   cpSync(original, root, { recursive: true });
@@ -29,13 +40,12 @@ test.each([
   ['src/model/costs.ts', 0],
   ['src/search/core/random-walk.ts', 1],
   ['scripts/mutation/sample.mjs', 1],
-])('adding %s makes %i results stale, even if the project is in a hidden folder', (file, count) => {
-  const root = join(emptyFolder(), '.projects');
-  mkdirSync(join(root, 'results/check-power'), { recursive: true });
+])('writing %s makes %i results stale, even if the project is in a hidden folder', (file, count) => {
+  const root = projectWith(['check-power'], join(emptyFolder(), '.projects'));
   recordSources('check-power', root);
 
   mkdirSync(dirname(join(root, file)), { recursive: true });
-  writeFileSync(join(root, file), '');
+  writeFileSync(join(root, file), 'changed');
   expect(staleResults(root)).toHaveLength(count);
 });
 
@@ -45,8 +55,7 @@ test.each([
   ['scenarios/hello.yaml', 'name: hello', '# The first scenario.\nname: hello', 0],
   ['scenarios/hello.yaml', 'seed: 1', 'seed: 2', 1],
 ])('changing %s from %j to %j makes %i results stale', (file, before, after, count) => {
-  const root = emptyFolder();
-  for (const folder of ['results/atlas', dirname(file)]) mkdirSync(join(root, folder), { recursive: true });
+  const root = projectWith(['atlas']);
   writeFileSync(join(root, file), before);
   recordSources('atlas', root);
   writeFileSync(join(root, file), after);
@@ -54,8 +63,7 @@ test.each([
 });
 
 test('the sensitivity study becomes stale when a calibrated cost changes, but not when an option is added beside it', () => {
-  const root = emptyFolder();
-  for (const folder of ['results/sensitivity', 'src/scenario']) mkdirSync(join(root, folder), { recursive: true });
+  const root = projectWith(['sensitivity']);
   const write = (text: string) => writeFileSync(join(root, 'src/scenario/cluster.ts'), text);
   write('const COSTS = { put: 85 };');
   recordSources('sensitivity', root);
@@ -65,15 +73,23 @@ test('the sensitivity study becomes stale when a calibrated cost changes, but no
   expect(staleResults(root)).toHaveLength(1);
 });
 
-test('all sources of the dated studies exist', () => {
-  const sources = Object.values<string[]>(DATED_STUDIES).flat();
+test('a source that does not exist is an error, which names it', () => {
+  const root = projectWith(['atlas']);
+  recordSources('atlas', root);
+  rmSync(join(root, 'src/tools/atlas'), { recursive: true });
+  const message = 'src/tools/atlas, a source of results/atlas, does not exist';
+  expect(() => staleResults(root)).toThrow(message);
+  expect(() => recordSources('atlas', root)).toThrow(message);
+});
+
+test('all sources of the published results exist', () => {
+  const sources: string[] = readdirSync(new URL('../../results', import.meta.url)).flatMap(sourcesOf);
   expect(sources.filter((source) => !existsSync(new URL(`../../${source}`, import.meta.url)))).toEqual([]);
 });
 
 test('the transcripts become stale when a tool that they run changes, but not when another tool does', () => {
-  const root = emptyFolder();
-  for (const folder of ['results/transcripts', 'src/tools/import', 'src/tools/drill'])
-    mkdirSync(join(root, folder), { recursive: true });
+  const root = projectWith(['transcripts']);
+  mkdirSync(join(root, 'src/tools/import'));
   recordSources('transcripts', root);
   writeFileSync(join(root, 'src/tools/import/text.ts'), '');
   expect(staleResults(root)).toEqual([]);
