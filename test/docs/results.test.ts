@@ -8,10 +8,11 @@ import { pathOf } from '../../scripts/optional-programs.mjs';
 import { inShell } from '../cli/invoke.js';
 import { spawnSync } from '../processes.js';
 
-/* Runs the commands and code examples in docs/guides/experiments.md. */
+/* Runs the commands and code examples in docs/guides/experiments.md, and checks the example rows there and in its reference page. */
 // @module-tag bash
 
-const page = readFileSync(fileURLToPath(new URL('../../docs/guides/experiments.md', import.meta.url)), 'utf8')
+const read = (path: string): string => readFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), 'utf8');
+const page = read('docs/guides/experiments.md')
   .split(/^## /m)
   .find((section) => section.startsWith('Results as data'))!;
 const command = /^ {4}etcdsim sweep .*$/m.exec(page)![0];
@@ -34,8 +35,8 @@ async function query(sql: string): Promise<readonly (readonly unknown[])[]> {
 }
 
 /** The example in each row of the table under a heading. */
-function exampleRow(heading: string): readonly string[] {
-  const section = page.split(`## ${heading}\n`)[1]!.split('\n### ')[0]!;
+function exampleRow(text: string, heading: string): readonly string[] {
+  const section = text.split(`## ${heading}\n`)[1]!.split('\n##')[0]!;
   return [...section.matchAll(/^\| `.*?\| (.*?) \|/gm)].flatMap(([, example]) => example!.split(', '));
 }
 
@@ -48,14 +49,15 @@ function rowsOf(file: string): readonly (readonly string[])[] {
 describe('docs/guides/experiments.md', () => {
   test('the example rows match the actual CSV output', { tags: 'long' }, async () => {
     expect(rowsOf('results/mine/runs.csv')).toContainEqual(
-      exampleRow('The columns')
+      exampleRow(page, 'The columns')
         .filter((cell) => !/^`(?!ms)/.test(cell))
         .map((cell) => cell.replaceAll('`', '')),
     );
     const { exitCode } = await inShell(`cd ${folder} && etcdsim run hello --out results/requests --requests`);
     expect(exitCode).toBe(0);
+    const request = exampleRow(read('docs/reference/series-and-shards.md'), 'Single requests');
     // The first request received a response.
-    expect(rowsOf('results/requests/requests.csv')[1]).toEqual(exampleRow('Single requests').with(-3, '').with(-1, ''));
+    expect(rowsOf('results/requests/requests.csv')[1]).toEqual(request.with(-3, '').with(-1, ''));
   });
 
   test('the DuckDB query returns one row per delay and one column per balancer', async () => {
