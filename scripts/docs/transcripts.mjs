@@ -78,7 +78,6 @@ export const TRANSCRIPTS = {
   ),
   'kubeadm-round-robin': inTime('round-robin'),
   'kubeadm-pick-leader': inTime('pick-leader'),
-  check: last('check --seed 1'),
   'figure-8': {
     command: 'check --mutant commits-older-terms',
     paragraphs: /^violated: /,
