@@ -59,8 +59,9 @@ import { performanceBlocks } from './docs/performance.mjs';
 import { distancesTable, ruleOutcomesTable, ruleVerdictsTable } from './docs/rules.mjs';
 import {
   rolloutTable,
+  wholeClusterBias,
+  wholeClusterMisses,
   wholeClusterScore,
-  wholeClusterScoreToday,
   wholeClusterTable,
 } from './docs/running-clusters.mjs';
 import { sensitivityTable } from './docs/sensitivity.mjs';
@@ -80,13 +81,10 @@ export const BLOCKS = {
   'question-table': questionTable,
   'missed-predictions': missedPredictions,
   'wrong-simulations': wrongSimulationTable,
-  'whole-cluster-validation': wholeClusterTable('1.7.0'),
-  'whole-cluster-everyday': wholeClusterTable('1.7.0', 'everyday'),
-  'whole-cluster-eviction': wholeClusterTable('1.8.0'),
-  'whole-cluster-pod-starts': wholeClusterTable('1.9.0'),
-  'whole-cluster-pod-starts-score': wholeClusterScore('1.9.0'),
-  'whole-cluster-score-today': wholeClusterScoreToday('1.9.0'),
-  'whole-cluster-calibration': wholeClusterTable('1.6.0'),
+  'whole-cluster-table': wholeClusterTable,
+  'whole-cluster-score': wholeClusterScore,
+  'whole-cluster-misses': wholeClusterMisses,
+  'whole-cluster-bias': wholeClusterBias,
   'rollout-table': rolloutTable,
   'role-list': roleList,
   'invariants-table': invariantsTable,

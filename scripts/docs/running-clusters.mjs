@@ -1,12 +1,18 @@
-// Tables that put trials of running Kubernetes clusters beside their predictions, which never change, and beside today's model.
+// The blocks that compare trials of running Kubernetes clusters with the simulation.
+//
+// A *prediction* was stored before its trial, and never changes. *Today's model* is simulated again, into results/whole-cluster/.
+// Both give the range and the median of ten runs for each metric, and both are judged by one rule, `agrees`.
 
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
-import { mean, median as medianOf } from 'd3-array';
-import { markdownTable, readCsv, readJson } from './results.mjs';
+import { groups, mean, median as medianOf } from 'd3-array';
+import { markdownTable, readCsv, readJson, signedPercent } from './results.mjs';
 
-/** A median that is further than this from the measurement is a miss. */
+/** The share of the simulated median by which a measurement may differ from it. */
 const TOLERANCE = 0.2;
+
+/** The scenarios whose trials had no part in shaping the model. Remove a scenario once its trial has led to a correction. */
+const HELD_OUT = ['churn-35', 'churn-10', 'rollout-25', 'jobs-40', 'follower-crash-30'];
 
 const LABELS = {
   stored_start_p50: 'median start, s',
@@ -31,84 +37,110 @@ const readMeasurement = (path) => readFileSync(new URL(`../../measurements/${pat
 const readRecords = (name) => readMeasurement(`whole-cluster/${name}.jsonl`).trim().split('\n').map(JSON.parse);
 const rounded = (value) => (Number.isInteger(value) ? value : Number(value.toPrecision(3))).toLocaleString('en');
 
-/** `median (min to max)`, in bold if it is a miss. Older predictions have only the range, and are misses if all of it is too far off. */
-function simulatedText({ min, median, max } = {}, measured) {
-  if (min === undefined) return '**never ends**';
-  const range = min === max ? rounded(min) : `${rounded(min)} to ${max === undefined ? 'never' : rounded(max)}`;
-  const text = median === undefined || min === max ? range : `${rounded(median)} (${range})`;
-  const judged = median ?? Math.min(Math.max(measured, min), max);
-  return Math.abs(judged - measured) > TOLERANCE * measured ? `**${text}**` : text;
+/**
+ * The rule of agreement that measurements/whole-cluster/README.md states.
+ *
+ * @param simulated `min` is missing if no run finished, and `max` if some did not. Some predictions have no `median`.
+ */
+export function agrees({ metric, measured, simulated: { min, median, max = Number.POSITIVE_INFINITY } = {} }) {
+  if (min === undefined) return false;
+  if (min <= measured && measured <= max) return true;
+
+  // An unknown median is assumed to be as bad as the range allows.
+  const centre = median ?? (measured < min ? max : min);
+  if (!Number.isFinite(centre)) return false;
+  const difference = Math.abs(measured - centre);
+  const isSmallCount = COUNTS.includes(metric) && Math.max(measured, centre) <= 5;
+  return difference <= TOLERANCE * centre || (isSmallCount && difference <= 1);
+}
+
+/** Adds the measurement to each simulated value: the mean over the scenario's trials. Values without a trial are left out. */
+function withMeasurements(values, trials) {
+  return values.flatMap(({ scenario, metric, simulated }) => {
+    const measurements = trials.filter((trial) => trial.scenario === scenario).map(({ metrics }) => metrics[metric]);
+    if (measurements.length === 0) return [];
+    return [{ scenario, metric, simulated, measurements, measured: mean(measurements) }];
+  });
+}
+
+/** The predicted values of the metrics that were chosen in advance. */
+function predictedValues({ predictions = readRecords('predicted'), trials = readRecords('measured') } = {}) {
+  const values = predictions.flatMap(({ scenario, compared, predicted }) =>
+    compared.map((metric) => ({ scenario, metric, simulated: predicted[metric] })),
+  );
+  return withMeasurements(values, trials);
+}
+
+function todaysValues() {
+  const rows = readJson('whole-cluster/simulated.json');
+  const values = rows.map(({ scenario, metric, ...simulated }) => ({ scenario, metric, simulated }));
+  return withMeasurements(values, readRecords('measured'));
+}
+
+const byScenario = (values) => groups(values, ({ scenario }) => scenario);
+const measuredText = ({ measurements }) => measurements.map(rounded).join(' and ');
+
+/** `median (min–max)`, or only the range if it is a single value or has no median. */
+function simulatedText({ simulated: { min, median, max } = {} }) {
+  if (min === undefined) return 'never ends';
+  if (min === max) return rounded(min);
+  const range = `${rounded(min)}–${max === undefined ? 'never' : rounded(max)}`;
+  return median === undefined ? range : `${rounded(median)} (${range})`;
+}
+
+/** Every trial beside today's model, with the held-out scenarios first. A value that does not agree is bold. */
+export function wholeClusterTable() {
+  const scenarios = byScenario(todaysValues());
+  const heldOut = scenarios.filter(([scenario]) => HELD_OUT.includes(scenario));
+  const others = scenarios.filter(([scenario]) => !HELD_OUT.includes(scenario));
+
+  const rows = [];
+  for (const [scenario, values] of [...heldOut, ...others]) {
+    const heading = [`\`${scenario}\``, HELD_OUT.includes(scenario) ? 'validation' : 'calibration'];
+    for (const value of values) {
+      const simulated = agrees(value) ? simulatedText(value) : `**${simulatedText(value)}**`;
+      rows.push([...(value === values[0] ? heading : ['', '']), LABELS[value.metric], measuredText(value), simulated]);
+    }
+  }
+  return markdownTable(['scenario', 'role', 'metric', 'measured', 'simulated'], rows);
 }
 
 /**
- * The trials on a whole cluster that one version has predicted, in one of its series; the first series has no name. A prediction
- * is committed before its trial, and so may still lack its measurement.
+ * How many of all stored predictions agree with their trials.
+ *
+ * @param records `predictions` and `trials`, in place of those in measurements/whole-cluster/
  */
-export const wholeClusterTable = (version, series) => () => {
-  const [trials, today] = [readRecords('measured'), readJson('whole-cluster/simulated.json')];
-  const rows = [];
-  const predictions = readRecords('predicted').filter((each) => each.version === version && each.series === series);
-  for (const { scenario, compared, predicted } of predictions) {
-    for (const metric of compared) {
-      const values = trials.filter((trial) => trial.scenario === scenario).map(({ metrics }) => metrics[metric]);
-      const simulated = today.find((row) => row.scenario === scenario && row.metric === metric);
-      rows.push([
-        metric === compared[0] ? `\`${scenario}\`` : '',
-        LABELS[metric],
-        values.length === 0 ? 'not yet' : values.map(rounded).join(' and '),
-        simulatedText(predicted[metric], mean(values)),
-        simulated === undefined ? '–' : simulatedText(simulated, mean(values)),
-      ]);
-    }
-  }
-  return markdownTable(['scenario', 'metric', 'measured', `predicted by ${version}`, "today's model"], rows);
-};
-
-/** The rule of measurements/whole-cluster/README.md. */
-function agrees({ metric, measured, min, median, max = Number.POSITIVE_INFINITY }) {
-  const difference = Math.abs(measured - median);
-  const isSmallCount = COUNTS.includes(metric) && Math.max(measured, median) <= 5;
-  return difference <= TOLERANCE * median || (min <= measured && measured <= max) || (isSmallCount && difference <= 1);
-}
-
-/** @param values simulated ranges, each with its `scenario` and `metric`. Those that have no trial are left out. */
-function scoreText(values) {
-  const trials = readRecords('measured');
-  const measuredOf = ({ scenario, metric }) =>
-    mean(trials, (trial) => (trial.scenario === scenario ? trial.metrics[metric] : undefined));
-  const scored = values
-    .map((value) => ({ ...value, measured: measuredOf(value) }))
-    .filter(({ measured }) => measured !== undefined);
-  if (scored.length === 0) return 'The trials have not been run yet.';
-
-  const errorOf = (metric) => {
-    const ratio = medianOf(scored, (value) => (value.metric === metric ? value.median / value.measured : undefined));
-    return `${ratio > 1 ? '+' : ''}${Math.round(100 * (ratio - 1))} %`;
-  };
-  const starts = scored.filter(({ metric }) => metric.startsWith('stored_start_'));
+export function wholeClusterScore(records) {
+  const values = predictedValues(records);
+  const scenarios = byScenario(values);
+  const withoutMiss = scenarios.filter(([, ofScenario]) => ofScenario.every(agrees));
   return (
-    `${scored.filter(agrees).length} of ${scored.length} values agree. ` +
-    `The median error is ${errorOf('stored_start_p50')} for median starts, ${errorOf('stored_start_p99')} for their p99, and ${errorOf('rollout')} for rollouts. ` +
-    `Of the ${starts.length} start times, ${starts.filter(({ median, measured }) => median < measured).length} are too low.`
+    `**${values.filter(agrees).length} of ${values.length}** predicted values agreed with their trials, ` +
+    `and ${withoutMiss.length} of ${scenarios.length} scenarios agreed in every value.`
   );
 }
 
-/** How well one version's predictions agree with their trials. */
-export const wholeClusterScore = (version) => () => {
-  const predictions = readRecords('predicted').filter((each) => each.version === version);
-  return scoreText(
-    predictions.flatMap(({ scenario, compared, predicted }) =>
-      compared.map((metric) => ({ scenario, metric, ...predicted[metric] })),
-    ),
-  );
-};
+/** The predictions that count against the score, with one line per scenario. */
+export function wholeClusterMisses() {
+  const misses = predictedValues().filter((value) => !agrees(value));
+  const textOf = (value) => `${LABELS[value.metric]}: ${measuredText(value)} / ${simulatedText(value)}`;
+  return byScenario(misses)
+    .map(([scenario, values]) => `- \`${scenario}\`: ${values.map(textOf).join('; ')}`)
+    .join('\n');
+}
 
-/** How well today's model agrees with all trials other than those that one version has predicted. */
-export const wholeClusterScoreToday = (version) => () => {
-  const heldOut = readRecords('predicted').filter((each) => each.version === version);
-  const today = readJson('whole-cluster/simulated.json');
-  return scoreText(today.filter((row) => !heldOut.some(({ scenario }) => scenario === row.scenario)));
-};
+/** The median error of today's model over all trials, which shows in which direction it errs. */
+export function wholeClusterBias() {
+  const values = todaysValues();
+  const errorOf = (name) => {
+    const ofMetric = values.filter(({ metric }) => metric === name);
+    return signedPercent(medianOf(ofMetric, ({ simulated, measured }) => simulated.median / measured) - 1, 0);
+  };
+  return (
+    `Over all trials, the median error of today's model is ${errorOf('stored_start_p50')} for a median pod start, ` +
+    `${errorOf('stored_start_p99')} for the p99 of pod starts, and ${errorOf('rollout')} for a rollout.`
+  );
+}
 
 /** The rollouts in which a script stood in for the scheduler and the kubelets. The sweep has the same RTTs, in the same order. */
 export function rolloutTable() {
@@ -120,5 +152,5 @@ export function rolloutTable() {
       `${rtt_ms} ms`,
       ...[measured_s, predicted_s, today[i].mean].map((seconds) => `${Number(seconds).toFixed(1)} s`),
     ]);
-  return markdownTable(['RTT from the API server to etcd', 'measured', 'predicted by 1.5.0', "today's model"], rows);
+  return markdownTable(['RTT from the API server to etcd', 'measured', 'predicted', "today's model"], rows);
 }
