@@ -1,6 +1,6 @@
 // The blocks that compare trials of running Kubernetes clusters with the simulation.
 //
-// A *prediction* was stored before its trial, and never changes. *Today's model* is simulated again, into results/whole-cluster/.
+// A *prediction* comes from a model that its trial had not shaped, and never changes. *Today's model* is simulated again, into results/whole-cluster/.
 // Both give the range and the median of ten runs for each metric, and both are judged by one rule, `agrees`.
 
 import { readFileSync } from 'node:fs';
@@ -63,7 +63,7 @@ function withMeasurements(values, trials) {
   });
 }
 
-/** The predicted values of the metrics that were chosen in advance. */
+/** The predicted values of each scenario's `compared` metrics. */
 function predictedValues({ predictions = readRecords('predicted'), trials = readRecords('measured') } = {}) {
   const values = predictions.flatMap(({ scenario, compared, predicted }) =>
     compared.map((metric) => ({ scenario, metric, simulated: predicted[metric] })),
