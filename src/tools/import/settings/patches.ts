@@ -8,7 +8,7 @@
 
 import { sort } from 'd3-array';
 import type { Settings } from '../parsed-input.js';
-import { levelsOf, type Nodes, nodePathAmong } from './nodes.js';
+import { levelsOf, type Nodes, nodePathFor } from './nodes.js';
 import { DROP_IN } from './paths.js';
 import { RANCHER, TALOS } from './start.js';
 
@@ -39,7 +39,7 @@ function rancherLayers(node: string, nodes: Nodes): Layers {
   const dropIns = sort(nodes.get(node)!.filter(isDropIn), ({ source }) => source);
   if (dropIns.length === 0) return [];
   const levels = levelsOf(node, nodes).map((all) => all.filter((each) => isRancherFile(each) && !isDropIn(each)));
-  const nodePath = nodePathAmong([...nodes.values()].flat().map(({ source }) => source));
+  const nodePath = nodePathFor([...nodes.values()].flat());
   const named = levels[0]!.filter(({ source }) => nodePath(source) === nodePath(dropIns[0]!.source));
   // The file of a server without etcd is never a guess, since a wrong guess would discard the drop-ins' flags.
   const guesses = levels.map((all) => all.filter(({ role }) => role !== 'control-plane'));

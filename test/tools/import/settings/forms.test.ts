@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { flagsOf } from '../../../../src/tools/import/facts/flags.js';
 import { nodePathAmong } from '../../../../src/tools/import/settings/nodes.js';
 import { readText } from '../../../../src/tools/import/sources/files.js';
+import { imported } from '../imported.js';
 
 /** The `cluster.raft` settings that import derives from the texts. Assumed values end in `?`. */
 function raftIn(...texts: readonly (string | readonly [source: string, text: string])[]) {
@@ -278,6 +279,33 @@ describe('the names of nodes', () => {
       [dropIn(server, number), 'disable-etcd: true\n'] as const,
     ]);
     expect(raftIn(...files)).toEqual({ ...K3S_DEFAULTS, 'election-timeout': '8000ms' });
+  });
+
+  test.each([
+    ['etcd-#.service', 'server-#.env'],
+    ['server-#.service', 'etcd-#.env'],
+    ['etcd-#.service', 'k3s-#.env'],
+  ])('the unit %s reads the environment file %s', (unit, environment) => {
+    const peers = [1, 2, 3].map((i) => `n${i}=https://192.0.2.${i}:2380`).join();
+    const files = [1, 2, 3].flatMap((i) => [
+      [
+        unit.replace('#', `${i}`),
+        `[Service]\nEnvironmentFile=/etc/etcd/server.env\nExecStart=/usr/bin/etcd --name n${i} --initial-cluster ${peers}\n`,
+      ],
+      [environment.replace('#', `${i}`), `ETCD_ELECTION_TIMEOUT=${i + 2}000\n`],
+    ]);
+    const { members } = imported(Object.fromEntries(files)).scenario.cluster;
+    expect(members.map(({ raft }) => raft.electionTimeoutUs)).toEqual([3e6, 4e6, 5e6]);
+  });
+
+  const k3sUnit = (flags: string): string => `[Service]\nExecStart=/usr/local/bin/k3s server ${flags}\n`;
+
+  test.each([
+    ['server-1/k3s.service', k3sUnit('--disable-etcd')],
+    ['server-1/config.yaml', 'disable-etcd: true\n'],
+  ])('the unit of a dedicated etcd node of K3s keeps its flags beside %s', (source, text) => {
+    const unit = k3sUnit('--disable-apiserver --etcd-arg=election-timeout=8000');
+    expect(raftIn(['etcd-1/k3s.service', unit], [source, text])).toMatchObject({ 'election-timeout': '8000ms' });
   });
 
   test('etcd-1.service and env-1.txt belong to one node, whatever the folder above them is called', () => {
