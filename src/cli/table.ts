@@ -12,6 +12,8 @@ export interface Row {
 export interface Table {
   /** Without empty rows, comments, and empty columns at the left. */
   readonly rows: readonly Row[];
+  /** The lines that begin with `#`. */
+  readonly comments: readonly Row[];
   /** What stands between the columns. With a space as the separator, any text looks like a table. */
   readonly separator: string;
 }
@@ -25,8 +27,12 @@ export function* tablesIn(text: string): Generator<Table> {
   const [sepLine = '', declaredSeparator] = /^"?sep=(.)"?\n/i.exec(text) ?? [];
   for (const separator of [';', '\t', ',', '|', ' ']) {
     if (!text.includes(separator) || (declaredSeparator !== undefined && separator !== declaredSeparator)) continue;
-    const rows = parseRows(text.slice(sepLine.length), separator, sepLine === '' ? 1 : 2);
-    if (rows.length > 0) yield { rows, separator };
+    const all = parseRows(text.slice(sepLine.length), separator, sepLine === '' ? 1 : 2);
+    const rows = withoutEmptyLeftColumns(
+      all.filter(({ cells }) => !isComment(cells, separator)),
+      separator,
+    );
+    if (rows.length > 0) yield { rows, comments: all.filter(({ cells }) => isComment(cells, separator)), separator };
   }
 }
 
@@ -48,19 +54,20 @@ function parseRows(text: string, separator: string, firstLine: number): readonly
   } catch {
     return [];
   }
-  const rows = parsed
+  return parsed
     .map(({ record, info }) => ({ line: firstLine - 1 + info.lines, cells: record.map(normalizeCell) }))
-    .filter(({ cells }) => cells.some((cell) => cell !== '') && !isComment(cells, separator));
-  const emptyLeftColumns = rows.reduce(
-    (min, { cells }) =>
-      Math.min(
-        min,
-        cells.findIndex((cell) => cell !== ''),
-      ),
-    1e9,
-  );
+    .filter(({ cells }) => cells.some((cell) => cell !== ''));
+}
+
+function withoutEmptyLeftColumns(rows: readonly Row[], separator: string): readonly Row[] {
+  // The rows of a Markdown table begin with a bar, but the text around it does not.
+  const isText = ({ cells }: Row): boolean => separator === '|' && cells.length === 1;
+  const emptyLeftColumns = rows
+    .filter((row) => !isText(row))
+    .map(({ cells }) => cells.findIndex((cell) => cell !== ''))
+    .reduce((min, count) => Math.min(min, count), 1e9);
   if (emptyLeftColumns === 0) return rows;
-  return rows.map(({ line, cells }) => ({ line, cells: cells.slice(emptyLeftColumns) }));
+  return rows.map((row) => (isText(row) ? row : { line: row.line, cells: row.cells.slice(emptyLeftColumns) }));
 }
 
 /** A comment begins with `#`. So does a row of data whose first cell is a spreadsheet's error value. */
