@@ -29,6 +29,7 @@ import {
 } from './parsed-input.js';
 import { pingAccount } from './pings.js';
 import { isProbesOnly } from './roster.js';
+import { tableAccount } from './rtt-tables.js';
 import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
 import {
   comparableValue,
@@ -111,8 +112,8 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
       return told(`${counted(first.urls.length, 'endpoint')} of an API server`);
     case 'topology':
       return told(`${first.topology} topology`);
-    case 'round-trip':
-      return told(counted(inputs.length, 'round-trip time'));
+    case 'rtt-table':
+      return told(tableAccount(first, { members, parsedInputs }));
     case 'ping':
       return mergeResults(inputs.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
     case 'disk-test':

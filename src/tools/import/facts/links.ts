@@ -39,6 +39,11 @@ interface StatedTrip extends Pair {
   readonly highUs: number;
 }
 
+/** What the true RTT may be if a table or `ping` has this one. */
+export function measuredRange(us: number): Pick<StatedTrip, 'lowUs' | 'highUs'> {
+  return { lowUs: us * (1 - RELATIVE_ERROR), highUs: us * (1 + RELATIVE_ERROR) + LOCAL_US };
+}
+
 const pairsOf = (members: readonly MeasuredMember[]) =>
   members.flatMap((a, i) => members.slice(i + 1).map((b) => ({ a, b })));
 
@@ -65,17 +70,9 @@ export function statedTrips(
   const table = groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
   const waitUs = sharedMachineEvidence(members) === undefined ? PROBE_OVERHEAD_US : ONE_MACHINE_US;
   return pairsOf(members).flatMap(({ a, b }) => {
-    const fromTables = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(({ source, us }): StatedTrip => {
-      return {
-        a,
-        b,
-        source,
-        us,
-        otherwiseUs: us,
-        lowUs: us * (1 - RELATIVE_ERROR),
-        highUs: us * (1 + RELATIVE_ERROR) + LOCAL_US,
-      };
-    });
+    const fromTables = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(
+      ({ source, us }): StatedTrip => ({ a, b, source, us, otherwiseUs: us, ...measuredRange(us) }),
+    );
     // The estimate and its upper bound; then both again under the opposite assumption about TLS.
     const [us, maxUs, otherwiseUs = us, otherwiseMaxUs = 0] = [probed, probed.otherwise].flatMap((trips) =>
       [trips?.us, trips?.maxUs].map((times) => times && probedUs(a, b, times)),

@@ -1,5 +1,12 @@
 import type { ParsedInput } from '../parsed-input.js';
 
+/** Why a text that was meant to be in some format cannot be read. */
+export interface NearMiss {
+  readonly line?: number;
+  readonly why: string;
+  readonly hint: string;
+}
+
 /** A kind of text that `import` understands. */
 export interface InputFormat {
   /** What the format is, for the list in an error message and in docs/guides/import.md. */
@@ -15,4 +22,6 @@ export interface InputFormat {
    * @throws UsageError if it is of this kind, but damaged
    */
   read(text: string, source: string): readonly ParsedInput[] | undefined;
+  /** Called for a text that no format has read. Returns undefined unless the text is evidently meant to be of this kind. */
+  nearMiss?(text: string): NearMiss | undefined;
 }

@@ -7,6 +7,7 @@ import { UsageError } from '../../../cli/failure.js';
 import { readTextBytes, STDIN, textOf, UnreadableFile } from '../../../run/text-file.js';
 import { jsonProblem } from '../../../words/json-problem.js';
 import { etcdServersIn } from '../formats/etcd-servers.js';
+import type { NearMiss } from '../formats/format.js';
 import { FORMATS } from '../formats/index.js';
 import { otherOutput } from '../formats/others.js';
 import { requireHeapRoom } from '../log/heap.js';
@@ -48,7 +49,7 @@ export function readFiles(
     }
     if (isNamed && text.trim() === '') throw new UsageError(`${source}: is empty`, 'was it saved completely?');
     if (isNamed) throw unknownFormat(text, source);
-    skipped(source, text.trim() === '' ? 'an empty file' : isWebPage(text) ? 'a web page, not metrics' : undefined);
+    skipped(source, whySkipped(text));
     return [];
   });
 }
@@ -81,6 +82,16 @@ function withoutFormatting(text: string): string {
 /** Detects HTML, such as a login or error page that was saved instead of metrics. */
 const isWebPage = (text: string): boolean => /^\s*<(?:!doctype|html|head)\b/i.test(text);
 
+function nearMissOf(text: string): NearMiss | undefined {
+  const plain = withoutFormatting(text);
+  return FORMATS.map(({ nearMiss }) => nearMiss?.(plain)).find((found) => found !== undefined);
+}
+
+function whySkipped(text: string): string | undefined {
+  if (text.trim() === '') return 'an empty file';
+  return isWebPage(text) ? 'a web page, not metrics' : nearMissOf(text)?.why;
+}
+
 function unknownFormat(text: string, source: string): UsageError {
   if (isWebPage(text))
     return new UsageError(`${source}: is a web page, not metrics`, 'the server may want a login, or have no such page');
@@ -90,6 +101,11 @@ function unknownFormat(text: string, source: string): UsageError {
       `${source}:${line}:${column}: this is invalid JSON: ${problem}`,
       'save it again, as etcdctl prints it',
     );
+  }
+  const nearMiss = nearMissOf(text);
+  if (nearMiss !== undefined) {
+    const { line, why, hint } = nearMiss;
+    return new UsageError(`${source}${line === undefined ? '' : `:${line}`}: ${why}`, hint);
   }
   const known = FORMATS.map(({ summary }) => `  ${summary}`).join('\n');
   return new UsageError(`${source}: import does not know what this is`, `it reads\n${known}`);

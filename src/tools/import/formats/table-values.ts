@@ -1,0 +1,101 @@
+/* Turns the cells of a table of delays into RTTs, by the unit and the direction that its captions state (captions.ts). */
+
+import { bisectLeft } from 'd3-array';
+import { median } from '../../../run/sweep/statistics.js';
+import { durationText } from '../../../words/duration.js';
+import { listed } from '../../../words/list.js';
+import { countedInDigits } from '../../../words/number.js';
+import type { ParsedInput, RoundTrip, RttTable } from '../parsed-input.js';
+import { type Caption, directionStatedIn, unitStatedIn } from './captions.js';
+import { timeUs, US_PER_UNIT, unitOfCell } from './times.js';
+
+/** One cell of a matrix, or one row of a list of pairs. */
+export interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
+  /** As it is written; undefined if the table has no time for this pair. */
+  readonly time: string | undefined;
+  readonly line: number;
+  /** A label in its row, such as `max`. */
+  readonly statistic?: string | undefined;
+}
+
+/** A table whose layout is known. */
+export interface TableCells extends Pick<RttTable, 'secondTable'> {
+  readonly pairs: readonly Pair[];
+  readonly captions: readonly Caption[];
+  /** The first line of a matrix that repeats a row with other values. Such rows are not among the pairs. */
+  readonly repeatedLine?: number | undefined;
+}
+
+/** The RTTs, how they were read, and a warning (a `gap`) about the pairs that have no time in either direction. */
+export function tableInputs(
+  { pairs, captions, repeatedLine, secondTable }: TableCells,
+  source: string,
+): readonly ParsedInput[] {
+  // A long series may have a comment above each round of measurements.
+  const searched = captions
+    .filter(({ kind }, i) => kind === 'heading' || i < MAX_CAPTIONS)
+    .map((each) => ({ ...each, text: each.text.slice(0, MAX_CAPTION_LENGTH) }));
+  const unit = unitStatedIn(searched);
+  const direction = directionStatedIn(searched);
+  const bareUnit = unit.value ?? 'ms';
+
+  // A remark between two rows begins another list, unless it is a row that was commented out.
+  const dividers = captions.filter(({ kind, text }) => kind === 'remark' && !/[,; ] ?\d+(?:[.,]\d+)?$/.test(text));
+  const dividerLines = dividers.map(({ line }) => line).sort((a, b) => a - b);
+  const timed = pairs.filter(({ time }) => time !== undefined);
+  const trips = timed.map(({ from, to, time, line, statistic = '' }): RoundTrip => {
+    const us = timeUs(time, US_PER_UNIT[bareUnit])! * (direction.value === 'one-way' ? 2 : 1);
+    return { kind: 'round-trip', source, from, to, us, line, list: `${bisectLeft(dividerLines, line)} ${statistic}` };
+  });
+
+  // The captions' unit only matters to numbers that have none of their own.
+  const ownUnits = new Set(timed.map(({ time }) => unitOfCell(time!)));
+  const hasBareNumbers = ownUnits.has(undefined);
+  const units = [...new Set([...ownUnits].map((own) => own ?? bareUnit))].map((each) => ({
+    unit: each,
+    isAssumed: hasBareNumbers && each === bareUnit && unit.value === undefined,
+  }));
+  const warnings = [...(hasBareNumbers ? unit.warnings : []), ...direction.warnings].map(
+    ({ line, text }) => `${source}:${line}: ${text}`,
+  );
+  if (hasBareNumbers && unit.warnings.length === 0) warnings.push(...unlikelyUnitWarning(trips, bareUnit));
+  if (repeatedLine !== undefined)
+    warnings.push(
+      `${source}:${repeatedLine}: the rows of the matrix repeat from here, with other values; the first rows count`,
+    );
+
+  const reading = { count: trips.length, units, direction: direction.value, secondTable, warnings };
+  if (pairs.length === 0) return [];
+  return [...trips, { kind: 'rtt-table', source, ...reading }, ...gapsIn(pairs, source)];
+}
+
+const MAX_CAPTIONS = 200;
+const MAX_CAPTION_LENGTH = 500;
+
+/** Real networks have RTTs within these bounds, so a median outside them suggests the wrong unit. */
+const LIKELY_RTT_US = { min: 100, max: 2e6 };
+
+function unlikelyUnitWarning(trips: readonly RoundTrip[], unit: string): readonly string[] {
+  const us = median(trips.map((trip) => trip.us));
+  if (us >= LIKELY_RTT_US.min && us <= LIKELY_RTT_US.max) return [];
+  const rtt = us < LIKELY_RTT_US.min ? `${us} µs` : durationText(us);
+  return [
+    `${trips[0]!.source}: the median RTT is ${rtt}; if the numbers are not in ${unit}, name their unit in the heading, as in rtt_us`,
+  ];
+}
+
+function gapsIn(pairs: readonly Pair[], source: string): readonly ParsedInput[] {
+  const key = ({ from, to }: Pick<Pair, 'from' | 'to'>): string => [from, to].join(' ').toLowerCase();
+  // A time counts in both directions.
+  const known = pairs.filter(({ time }) => time !== undefined);
+  const seen = new Set(known.flatMap(({ from, to }) => [key({ from, to }), key({ from: to, to: from })]));
+  const missing = pairs.filter((pair) => {
+    if (seen.has(key(pair))) return false;
+    seen.add(key({ from: pair.to, to: pair.from }));
+    return true;
+  });
+  if (missing.length === 0) return [];
+  const shown = missing.slice(0, 5).map(({ from, to, line }) => `${from} and ${to} (line ${line})`);
+  const more = missing.length > 5 ? [countedInDigits(missing.length - 5, 'more pair')] : [];
+  return [{ kind: 'gap', source, warning: `${source}: has no time between ${listed([...shown, ...more])}` }];
+}
