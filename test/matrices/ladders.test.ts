@@ -19,7 +19,16 @@ import { meaningOf } from '../../src/run/judging/metric-meaning.js';
 import { isOfFamily } from '../../src/run/measuring/metric-key.js';
 import { declarationOf } from '../../src/run/measuring/metrics.js';
 import type { RunResult } from '../../src/run/result.js';
-import { CRASH_AT_RISING_DELAYS, HEALTHY, LADDERS, type Rung, SUBJECTS, type Subject, scenarioOf } from './ladders.js';
+import {
+  CRASH_AT_RISING_DELAYS,
+  HEALTHY,
+  LADDERS,
+  type Rung,
+  SINGLE_CALLERS,
+  SUBJECTS,
+  type Subject,
+  scenarioOf,
+} from './ladders.js';
 
 type Metrics = RunResult['metrics'];
 
@@ -140,8 +149,11 @@ describe.each(Object.entries(SUBJECTS))('the workload "%s"', (_, subject) => {
   });
 });
 
-test('a writer that cannot keep up passes no bound on recovery that a writer with less delay fails', async () => {
-  // What else a crash costs depends on which request it happens to hit.
-  const inversions = [...inversionsOf(SUBJECTS['a single writer']!, CRASH_AT_RISING_DELAYS)];
-  expect(await violationsAmong(inversions.filter(({ bound }) => bound.metric === 'recovery'))).toEqual([]);
-});
+test.each(Object.entries(SINGLE_CALLERS))(
+  'a caller that cannot keep up with its %s passes no bound on recovery that it fails with less delay',
+  async (_, subject) => {
+    // What else a crash costs depends on which request it happens to hit.
+    const inversions = [...inversionsOf(subject, CRASH_AT_RISING_DELAYS)];
+    expect(await violationsAmong(inversions.filter(({ bound }) => bound.metric === 'recovery'))).toEqual([]);
+  },
+);

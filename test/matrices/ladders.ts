@@ -71,6 +71,16 @@ const benchmark = (command: string, options = {}): Subject => ({
 const operations = { put: 1, txn: 1, lget: 1, sget: 1, delete: 1 };
 const watchers = [{ name: 'w', balancer: 'pick-leader' }];
 
+const oneCaller = (operation: string, rate: string, options = {}): Subject =>
+  mixed({ p: stream(operation, { rate, arrivals: 'even', callers: 1, ...options }) });
+
+/** Streams with one caller, which can no longer keep up somewhere along `CRASH_AT_RISING_DELAYS`. */
+export const SINGLE_CALLERS = {
+  puts: oneCaller('put', '10/s'),
+  updates: oneCaller('update', '5/s'),
+  'paginated lists': oneCaller('list', '5/s', { keys: 20, limit: 10 }),
+};
+
 export const SUBJECTS: Record<string, Subject> = {
   sequential: {
     workload: () => ({ kind: 'sequential', operations: 'put', 'think-time': '100ms', timeout: '2s', watchers }),
@@ -90,7 +100,7 @@ export const SUBJECTS: Record<string, Subject> = {
     g: stream('get'),
     l: stream('list', { keys: 20, limit: 10 }),
   }),
-  'a single writer': mixed({ p: stream('put', { rate: '10/s', arrivals: 'even', callers: 1 }) }),
+  'a single writer': SINGLE_CALLERS.puts,
   watches: mixed({ p: stream('put', { rate: '8/s' }), w: { operation: 'watch', prefix: '/p/', to: 'm1' } }),
   leases: mixed({
     held: { operation: 'lease', ttl: '5s', callers: 3, connections: 3 },

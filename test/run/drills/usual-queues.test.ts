@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SeenRequest } from '../../../src/run/drills/request-log.js';
-import { usualQueuesOf, withoutUsualQueues } from '../../../src/run/drills/usual-queues.js';
+import { isAnyOverloaded, usualQueuesOf, withoutUsualQueues } from '../../../src/run/drills/usual-queues.js';
 
 const until = (sec: number) => ({ startUs: 0, endUs: sec * 1e6 });
 
@@ -43,5 +43,29 @@ describe('beside a stream that is overloaded without a failure', () => {
   it("another stream's queue is charged in full", () => {
     const requests = stream('app', 2, 20);
     expect(withoutUsualQueues(requests, QUEUES, until(20))).toEqual(requests);
+  });
+});
+
+describe('a stream whose operations have two requests', () => {
+  /** Splits each operation in half. Only its first request has waited in the queue. */
+  const inTwoRequests = (operations: readonly SeenRequest[]): SeenRequest[] =>
+    operations.flatMap((operation) => {
+      if (operation.isQueued) return operation;
+      const halfwayUs = (operation.sentUs + operation.endedUs) / 2;
+      return [
+        { ...operation, endedUs: halfwayUs },
+        { ...operation, dueUs: halfwayUs, sentUs: halfwayUs },
+      ];
+    });
+  const isOverloaded = (operations: readonly SeenRequest[]): boolean =>
+    isAnyOverloaded(usualQueuesOf(inTwoRequests(operations), until(20)));
+
+  it('is overloaded if its queue never empties', () => {
+    expect(isOverloaded(stream('batch', 2, 20))).toBe(true);
+  });
+
+  it('is not overloaded if it only ends with a queue', () => {
+    const queuedAtEnd = { ...stream('app', 2, 20).at(-1)!, dueUs: 18.9e6 };
+    expect(isOverloaded([...stream('app', 0.5, 19), queuedAtEnd])).toBe(false);
   });
 });
