@@ -18,11 +18,16 @@ export interface ResumedSweep {
   readonly isComplete: (completed: readonly CellResult[]) => boolean;
 }
 
+/** Whether a journal has runs of a sweep that can still be finished, which a new sweep must not overwrite. */
+function isInTheWay(existing: JournalContent, identity: SweepIdentity): boolean {
+  if (existing.finished || existing.completed.length === 0) return false;
+  // Once the user has corrected what made a sweep fail, it is another sweep.
+  return !existing.hasFailed || sweepId(existing.identity) === sweepId(identity);
+}
+
 /** @throws UsageError if a new sweep would overwrite the runs of one that can still be finished */
 export function checkNothingUnfinished(folder: string, existing: JournalContent, identity: SweepIdentity): void {
-  if (existing.finished || existing.completed.length === 0) return;
-  // Once the user has corrected what made a sweep fail, it is another sweep.
-  if (existing.hasFailed && sweepId(existing.identity) !== sweepId(identity)) return;
+  if (!isInTheWay(existing, identity)) return;
   if (!isSameBuild(existing.identity, identity)) throw otherBuildError(folder, existing, identity);
   throw new UsageError(
     `${join(folder, JOURNAL)}: holds an interrupted sweep, with ${counted(existing.completed.length, 'finished run')}`,
@@ -45,9 +50,14 @@ export function resumableRuns(
   const differing = differences({ ...existing.identity, files }, identity);
   if (shard !== identity.shard) differing.push(`shard: ${shard ?? 'all'}, not ${identity.shard ?? 'all'}`);
   if (differing.length > 0) {
+    // A new sweep refuses to overwrite the runs of an unfinished one.
+    const elsewhere = isInTheWay(existing, identity) ? ', and with another --out,' : '';
     throw new UsageError(
       `--resume: ${join(folder, JOURNAL)} belongs to another sweep:\n${differing.map((line) => `  ${line}`).join('\n')}`,
-      'run it with the same options and files as before, or choose another --out',
+      [
+        'to resume it, use the same options and files as before',
+        `the same command without --resume${elsewhere} starts a new sweep, which reuses the cached runs`,
+      ].join('\n'),
     );
   }
   const completed = relabelled(existing.completed, existing.identity, identity);

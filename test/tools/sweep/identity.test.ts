@@ -83,6 +83,34 @@ describe('the input files of a sweep', () => {
   });
 });
 
+test.each([
+  ['finished', 'the same command without --resume starts'],
+  ['interrupted', 'the same command without --resume, and with another --out, starts'],
+])('if --resume is refused for a %s sweep, the hint leads to a command that works', async (state, hint) => {
+  const folder = emptyFolder();
+  const sweep = (delays: string, out: string, ...more: readonly string[]) =>
+    invoke(
+      'sweep',
+      'hello',
+      '--set',
+      'workload.count=5',
+      '--vary',
+      `delay=${delays}`,
+      '--jobs',
+      '1',
+      '--out',
+      join(folder, out),
+      ...more,
+    );
+  await sweep('1ms,2ms', 'out');
+  if (state === 'interrupted') cut(join(folder, 'out'));
+
+  const { exitCode, stderr } = await sweep('1ms,2ms,3ms', 'out', '--resume');
+  expect(exitCode).toBe(2);
+  expect(stderr.replace(/\s+/g, ' ')).toContain(`${hint} a new sweep, which reuses the cached runs`);
+  expect((await sweep('1ms,2ms,3ms', state === 'finished' ? 'out' : 'other')).exitCode).toBe(0);
+});
+
 test('a resumed sweep that fails keeps its earlier runs', async () => {
   const failing = `export const N = { valueOf() { if (FAILS) throw new Error('no'); return 0; } };
     const FAILS = (await import('node:fs')).existsSync(new URL('fail', import.meta.url));`;
