@@ -47,12 +47,34 @@ export function checkOptions(
   }
   const invalidNames = new Set(problems.map(({ path }) => path[0]));
   for (const [name, option] of Object.entries(declared)) {
-    if (written[name] !== undefined && !invalidNames.has(name)) checkReferences(context, option, written, name, place);
+    if (written[name] === undefined || invalidNames.has(name)) continue;
+    checkReferences(context, option, written, name, place);
+    checkLimit(context, { declared, written, name }, place);
   }
   return problems.length === 0;
 }
 
-/** Checks what an option of a valid type refers to: a member, a file, a balancer, or another option that limits it. */
+/** Warns if an option exceeds the option that limits it, or that option's default. */
+function checkLimit(
+  context: CheckContext,
+  { declared, written, name }: { declared: OptionDeclarations; written: WrittenOptions; name: string },
+  place: OptionPlace,
+): void {
+  const { atMost } = declared[name]!;
+  if (atMost === undefined) return;
+  const value = written[name];
+  const limit = written[atMost] ?? declared[atMost]?.default;
+  if (typeof value !== 'number' || typeof limit !== 'number' || value <= limit) return;
+  const limitText = written[atMost] === undefined ? `${limit} by default` : limit;
+  context.add({
+    path: [...place.path, name],
+    message: `expected at most as many ${name} as ${atMost} (${limitText}), found ${value}`,
+    hint: `lower ${name}, or raise ${atMost}`,
+    isWarning: true,
+  });
+}
+
+/** Checks what an option of a valid type refers to: a member, a file or a balancer. */
 function checkReferences(
   context: CheckContext,
   option: OptionDeclaration,
@@ -87,11 +109,6 @@ function checkReferences(
       if (option.of.type === 'map')
         checkNamedMaps(context, option.of, value as Readonly<Record<string, WrittenOptions>>, path);
       break;
-  }
-  const limit = option.atMost === undefined ? undefined : written[option.atMost];
-  if (typeof value === 'number' && typeof limit === 'number' && value > limit) {
-    const message = `expected at most as many ${name} as ${option.atMost} (${limit}), found ${value}`;
-    context.add({ path, message, hint: `the rest would be unused: lower ${name}`, isWarning: true });
   }
 }
 

@@ -12,6 +12,8 @@ test.each([
   [inZones({}), 'client1 has no zone'],
   [{ client: { balancer: 'follow-leader' }, workload: { kind: 'benchmark-put' } }, 'client.balancer: has no effect'],
   [{ client: { proxy: true }, workload: { kind: 'benchmark-range' } }, 'client.proxy: has no effect'],
+  [{ workload: { kind: 'benchmark-txn-put', 'txn-ops': 4 } }, 'as key-space-size (1 by default), found 4'],
+  [{ workload: { kind: 'benchmark-txn-put', 'txn-ops': 4, 'key-space-size': 3 } }, 'as key-space-size (3), found 4'],
   [{ client: { proxy: true, 'keepalive-time': '10s' } }, 'has no effect behind the proxy'],
 ])('an ineffective setting gets a warning: %j', (scenario, words) => {
   expect(parsed(scenario).warnings).toEqual([expect.stringContaining(words)]);
