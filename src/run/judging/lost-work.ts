@@ -23,6 +23,8 @@ interface LostWorkMeasure {
   /** A share or a count; 0 if nothing was lost. */
   amountIn(metrics: Metrics, key: MetricKey): number;
   text(amount: number, key: MetricKey): string;
+  /** Set if the amount only says whether work was lost, and not how much. */
+  readonly isUncounted?: true;
 }
 
 const MEASURES: Readonly<Record<WorkKind, LostWorkMeasure>> = {
@@ -54,6 +56,12 @@ const MEASURES: Readonly<Record<WorkKind, LostWorkMeasure>> = {
     amountIn: (metrics, { labels }) => metricValue(metrics, `watch_events_missing_${labels.subject}`),
     text: (count) => `${counted(count, 'watch event')} never arrived`,
   },
+  // A disk that stalls for 10 s adds one slow sample to its histogram, in place of the many writes that it would have done.
+  'disk-writes': {
+    amountIn: (metrics, { quantity }) => Number(metrics[quantity]?.hadSlowDisk ?? false),
+    text: (_, { labels }) => `a fault slowed ${labels.subject}'s disk (a stall of any length is only one sample)`,
+    isUncounted: true,
+  },
   'drill-requests': {
     amountIn: (metrics, { drill }) => metricValue(metrics, drillMetricName(drill!, 'failed_requests')),
     text: (count) => `${counted(count, 'request')} failed or stayed unanswered`,
@@ -71,10 +79,13 @@ export function lostWorkNote(assertions: readonly Assertion[], runs: readonly Me
   for (const assertion of assertions.filter(isUpperBound)) {
     const key = parseMetric(assertion.metric);
     const judged = runs.filter((run) => appliesTo(assertion, run));
-    for (const kind of workThatImproves(assertion.metric, judged)) {
-      const { amountIn, text } = MEASURES[kind];
+    const kinds = [...workThatImproves(assertion.metric, judged)];
+    // Lost requests say something about a disk only if a fault has slowed that disk.
+    if (judged.some(({ metrics }) => metrics[assertion.metric]?.hadSlowDisk)) kinds.push('requests');
+    for (const kind of kinds) {
+      const { amountIn, text, isUncounted } = MEASURES[kind];
       const worst = greatest(judged.map(({ metrics }) => amountIn(metrics, key)));
-      if (worst) clauses.add(`${judged.length > 1 ? 'up to ' : ''}${text(worst, key)}`);
+      if (worst) clauses.add(`${judged.length > 1 && !isUncounted ? 'up to ' : ''}${text(worst, key)}`);
     }
   }
   return listed([...clauses]);

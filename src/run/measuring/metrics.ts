@@ -15,6 +15,7 @@ export type WorkKind =
   | 'api-calls'
   | 'user-calls'
   | 'watch-events'
+  | 'disk-writes'
   | 'drill-requests';
 
 /** A metric of a run, as tables, `--metrics`, `list metrics` and the docs show it. */

@@ -136,3 +136,30 @@ expect: [put_latency_p99 < 5s, latency_writes_p99 < 15s, unanswered > 0]
   expect(exitCode, text).toBe(0);
   expect(text).not.toMatch(/s, but/);
 });
+
+describe("a bound on a member's disk", () => {
+  const withFault = (fault: string): string => `
+name: disk
+cluster: { leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 40/s, timeout: 500ms }
+faults: [{ at: 4s, for: 2s, ${fault} }]
+stop: { after: 8s }
+expect: [fsync_p99_m1 < 10ms, fsync_p99_m3 < 10ms]
+`;
+  const SLOWED = "a fault slowed m1's disk (a stall of any length is only one sample)";
+
+  test('has a note if a fault has stalled that disk, but not for the other members', { tags: 'long' }, async () => {
+    const { text } = await invokeOn('run', withFault('action: slow-disk, target: m1, extra: 2s'), '--jobs', '1');
+    expect(text).toContain(`passed: fsync_p99_m1 < 10ms, but ${SLOWED} and `);
+    expect(text).not.toContain('fsync_p99_m3 < 10ms, but');
+  });
+
+  test('has no note if requests fail for another reason', () => {
+    expect(noteOn('fsync_p99_m1 < 10ms', { ...LOSSES, fsync_p99_m1: 1 })).toBe('');
+  });
+
+  test('has a note on the slowed disk even if no request fails', () => {
+    const run = { commit_p99_m1: { value: 1, unit: 'ms', hadSlowDisk: true } };
+    expect(noteOn('commit_p99_m1 < 25ms', run, run)).toBe(SLOWED);
+  });
+});
