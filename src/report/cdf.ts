@@ -56,7 +56,7 @@ export function cdfOf(histograms: readonly Histogram[]): readonly CdfPoint[] {
 }
 
 /** The lowest latency that this share of the requests did not exceed. @param cdf not empty */
-export function quantileOf(cdf: readonly CdfPoint[], share: number): number {
+function latencyCovering(cdf: readonly CdfPoint[], share: number): number {
   return cdf.find((point) => point[1] >= share)![0];
 }
 
@@ -81,7 +81,7 @@ export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): Pane
 
   // A few slow requests must not squeeze all others against the axis.
   const slowest = max(all, (cdf) => cdf.at(-1)![0])!;
-  const bulkEnd = max(all, (cdf) => quantileOf(cdf, SHOWN_QUANTILE))!;
+  const bulkEnd = max(all, (cdf) => latencyCovering(cdf, SHOWN_QUANTILE))!;
   const bulk = all.flatMap((cdf) => cdf.map(([latencyMs]) => latencyMs).filter((latencyMs) => latencyMs <= bulkEnd));
   const isLogarithmic = (options.isLogarithmic ?? suitsLogScale(bulk)) && !bulk.includes(0);
   const isCut = !isLogarithmic && slowest > MAX_STRETCH * bulkEnd;

@@ -5,6 +5,7 @@
 import { line, type Markish, type RenderFunction, text } from '@observablehq/plot';
 import { sum } from 'd3-array';
 import type { Recording } from '../../run/recording/recording.js';
+import type { RunResult } from '../../run/result.js';
 import { durationText, millisecondsText } from '../../words/duration.js';
 import { memberColor } from '../member-color.js';
 import type { Chart, Scene } from './chart.js';
@@ -46,13 +47,10 @@ export const requestChart: Chart = {
     ];
   },
 
-  summary({ recording }) {
-    const { error, issuedUs } = recording.requests.columns;
-    // Requests before the start only prepare the workload, and are not in the chart.
-    const errors = error.filter((_, row) => issuedUs[row]! >= recording.startUs);
-    const failed = sum(errors, (each) => Number(each >= 0));
-    const [median, p99, max] = [0.5, 0.99, 1].map((share) => millisecondsText(latencyQuantile(recording, share)));
-    return `${errors.length.toLocaleString('en')} ${errors.length === 1 ? 'request' : 'requests'}: median ${median}, p99 ${p99}, max ${max}. ${failed} failed.`;
+  summary(run) {
+    const { count, failed, latenciesMs } = { ...recordedTotals(run.recording), ...measuredTotals(run.result) };
+    const [median, p99, max] = latenciesMs.map((ms) => millisecondsText(ms));
+    return `${count.toLocaleString('en')} ${count === 1 ? 'request' : 'requests'}: median ${median}, p99 ${p99}, max ${max}. ${failed} failed.`;
   },
 
   finder({ run, ...scene }) {
@@ -165,6 +163,30 @@ function failureCounts(recording: Recording, scene: Scene): Markish {
     strokeWidth: 3,
     fontSize: 12,
   });
+}
+
+/** What the chart's summary says about all requests. */
+interface RequestTotals {
+  readonly count: number;
+  readonly failed: number;
+  /** The median, p99 and maximum. */
+  readonly latenciesMs: readonly number[];
+}
+
+/** The totals that the run also has as metrics. These take precedence, and leave out status polls and the warm-up. */
+function measuredTotals({ metrics }: RunResult): Partial<RequestTotals> {
+  const count = metrics['wait_count']?.value;
+  if (count === undefined) return {};
+  const latenciesMs = ['median', 'p99', 'max'].map((statistic) => metrics[`wait_${statistic}`]!.value);
+  return { count, latenciesMs, ...(metrics['errors'] && { failed: metrics['errors'].value }) };
+}
+
+function recordedTotals(recording: Recording): RequestTotals {
+  const { error, issuedUs } = recording.requests.columns;
+  // Requests before the start only prepare the workload, and are not in the chart.
+  const errors = error.filter((_, row) => issuedUs[row]! >= recording.startUs);
+  const latenciesMs = [0.5, 0.99, 1].map((share) => latencyQuantile(recording, share));
+  return { count: errors.length, failed: sum(errors, (each) => Number(each >= 0)), latenciesMs };
 }
 
 /** Height of a line of text in a chart. */

@@ -1,8 +1,7 @@
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
 import { parseScenario } from '../../../src/index.js';
-import { cdfOf, quantileOf } from '../../../src/report/cdf.js';
-import { pooled } from '../../../src/run/measuring/latency-counts.js';
+import { pooled, quantileMs } from '../../../src/run/measuring/latency-counts.js';
 import { runScenario } from '../../../src/run/run.js';
 import { OPTIONS } from '../scenarios.js';
 
@@ -38,6 +37,15 @@ test('the latency CDF and the metrics both include failed requests and exclude t
   const all = pooled([reads, writes]);
   expect(sum(all, ([, count]) => count)).toBe(metrics['wait_count']!.value);
   expect(failed!.reads + failed!.writes).toBe(metrics['errors']!.value);
-  expect(quantileOf(cdfOf([all]), 0.5) / metrics['wait_median']!.value).toBeCloseTo(1, 1);
+  expect(quantileMs(all, 0.5) / metrics['wait_median']!.value).toBeCloseTo(1, 2);
   expect([metrics['errors']!.value > 0, all.at(-1)![0]]).toEqual([true, 500]);
+});
+
+test('a quantile of a histogram is interpolated between the two nearest latencies', () => {
+  const histogram = [
+    [10, 3],
+    [810, 1],
+  ] as const;
+  expect([0, 0.5, 0.75, 1].map((share) => quantileMs(histogram, share))).toEqual([10, 10, 210, 810]);
+  expect(quantileMs([[7, 1]], 0.99)).toBe(7);
 });
