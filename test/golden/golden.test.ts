@@ -38,7 +38,7 @@ function asText({ manifest: _manifest, ...result }: RunResult): string {
 /** The expected summary, and part of the expected reason, for some of the built-in scenarios. */
 const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, reason: string]>([
   ['leader-crash', [/^The control plane is up after \d+ s\.$/, 'was elected at']],
-  ['hello', ['A request takes 46 ms.', '32 ms through the leader, 53 ms through a follower.']],
+  ['hello', ['A request takes 46 ms.', '32 ms through the leader and 53 ms through a follower.']],
   ['balancer-recovery', [/^No write succeeded for/, 'requests failed']],
   ['balancer-lost-third', [/^\d+ of 900 requests failed\.$/, 'all to m2']],
   ['forecast-recorded', ['There are no requests.', 'm3 leads']],

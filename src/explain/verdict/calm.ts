@@ -10,7 +10,7 @@ import { max, sum } from 'd3-array';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
 import { durationText } from '../../words/duration.js';
-import { capital, sentences } from '../../words/list.js';
+import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText, countWord, roughSize } from '../../words/number.js';
 import type { SummarizedRun, Verdict } from './answer.js';
 
@@ -117,7 +117,7 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const tookUs = metrics[metric]! * 1000;
   return {
     answer: `A ${noun} takes ${durationText(tookUs)}.`,
-    reason: sentences(routesText(summary, tookUs), unharmed),
+    reason: sentences(routesText(summary, { noun, meanUs: tookUs }), unharmed),
     figure: { metric, unit: 'time' },
   };
 }
@@ -125,8 +125,12 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
 /** A mean that is this far from the medians would seem to contradict them. */
 const SKEW_FACTOR = 1.3;
 
-/** `32 ms through the leader, 53 ms through a follower.` @param meanUs what the answer says */
-function routesText(summary: RunSummary, meanUs: number): string {
+/**
+ * `The median is 32 ms through the leader and 53 ms through a follower.`
+ *
+ * @param answer what the answer is about, such as `write`, and the mean that it gives
+ */
+function routesText(summary: RunSummary, { noun, meanUs }: { noun: string; meanUs: number }): string {
   const { routes, metrics } = summary;
   const main = routes.find(({ kind }) => kind !== 'stale read') ?? routes[0];
   if (main === undefined) return '';
@@ -140,11 +144,16 @@ function routesText(summary: RunSummary, meanUs: number): string {
     const [median, p99] = ['wait_median', 'wait_p99'].map((name) => durationText((metrics[name] ?? 0) * 1000));
     return `That is the mean; the median is ${median}, and p99 is ${p99}.`;
   }
-  const ways =
-    leaderUs === undefined || followerUs === undefined
-      ? `Every request goes ${followerUs === undefined ? 'to the leader' : 'through a follower'}.`
-      : `${durationText(leaderUs)} through the leader, ${durationText(followerUs)} through a follower.`;
-  return sentences(ways, stale && `Serializable reads take ${durationText(stale.medianUs)}.`);
+  const mediansText = listed([
+    ...(leaderUs === undefined ? [] : [`${durationText(leaderUs)} through the leader`]),
+    ...(followerUs === undefined ? [] : [`${durationText(followerUs)} through a follower`]),
+  ]);
+  // The medians are those of the most frequent kind of request, which has to be named if the answer covers others too.
+  const mainNoun = KINDS[main.kind]?.[0] ?? `${main.kind} request`;
+  const ways = routes.every(({ isThroughLeader }) => isThroughLeader === main.isThroughLeader)
+    ? `Every request goes ${main.isThroughLeader ? 'to the leader' : 'through a follower'}.`
+    : `The median ${mainNoun === noun ? 'is' : `${mainNoun} takes`} ${mediansText}.`;
+  return sentences(ways, stale && `The median serializable read takes ${durationText(stale.medianUs)}.`);
 }
 
 /** Names the CPU that limits the throughput, if one does. */

@@ -93,7 +93,13 @@ const KINDS: readonly MetricKind[] = [
     metric: 'unanswered',
     label: 'unanswered requests',
     help: 'Requests that were still in flight when the run ended. They count neither as failures nor towards latency.',
-    matters: (value, metrics) => value > 0 && !('api_calls' in metrics),
+    matters: (value, metrics) => value > 0 && !('api_calls' in metrics) && !metrics['errors']?.areUnansweredQueued,
+  },
+  {
+    metric: 'unanswered',
+    label: 'operations never sent',
+    help: 'Operations that were still waiting for a free caller when the run ended. They count neither as failures nor towards latency.',
+    matters: (_, metrics) => metrics['errors']?.areUnansweredQueued === true,
   },
   {
     metric: 'errors',

@@ -69,8 +69,7 @@ function leaderDiesAnswer(run: JudgedRun, verdict: Verdict): Verdict | undefined
   if (failover === undefined || !isAboutStartUp) return undefined;
   const { faultText, winner, injectedUs, electedUs } = failover;
   const failed = run.result.metrics['errors']?.value ?? 0;
-  const failures =
-    failed === 0 ? 'Requests only wait' : failed === 1 ? 'One request failed' : `${failed} requests failed`;
+  const failures = ['No request failed', 'One request failed'][failed] ?? `${failed} requests failed`;
   return {
     answer: `${winner} takes over after ${durationText(electedUs - injectedUs)}.`,
     reason:

@@ -18,11 +18,15 @@ const metrics = computed(() => {
   });
 });
 const slowest = computed(() => {
-  const { recording } = session.run.value!;
+  const { recording, result } = session.run.value!;
   const row = slowestRequest(recording);
   if (row === undefined) return undefined;
   const { issuedUs, endedUs } = recording.requests.columns;
-  return { row, text: durationText(endedUs[row]! - issuedUs[row]!) };
+  // The metrics beside it leave out the warm-up.
+  const warmUpUs = (result.metrics['warm_up']?.value ?? 0) * 1e6;
+  const isInWarmUp = warmUpUs > 0 && endedUs[row]! - recording.startUs < warmUpUs;
+  const label = isInWarmUp ? 'max latency, in the warm-up' : 'max latency';
+  return { row, label, text: durationText(endedUs[row]! - issuedUs[row]!) };
 });
 const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' : 'instead of'));
 </script>
@@ -37,7 +41,7 @@ const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' :
       </dd>
     </div>
     <div v-if="slowest">
-      <dt>max latency</dt>
+      <dt>{{ slowest.label }}</dt>
       <dd>
         {{ slowest.text }}
         <button type="button" class="plain" @click="openRequest(slowest.row)">why?</button>

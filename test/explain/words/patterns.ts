@@ -6,6 +6,9 @@ import { amountClause, DAMAGE_WORDS, missingClause } from '../../../src/explain/
 import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
 import * as why from '../../../src/explain/words/why-words.js';
 import { DAMAGE_KINDS, WHOLE_RUN } from '../../../src/run/judging/experiments/damage.js';
+import { NO_SUMMARY } from '../../../src/run/judging/experiments/summary.js';
+import { waitsOf } from '../../../src/run/judging/experiments/waits.js';
+import { namesOf, RUN_METRICS } from '../../../src/run/measuring/metrics.js';
 import { drillVerdicts, sweeps } from './outcomes.js';
 
 const S = 1_000_000;
@@ -88,12 +91,21 @@ function paragraph(name: string, lines: readonly string[]): string {
 /** The wording for each kind of damage in an experiment's result. */
 function damageParagraphs(): readonly string[] {
   return DAMAGE_KINDS.map((kind) => {
+    if (kind === 'wait') return paragraph(kind, waitClauses());
     const amounts = DAMAGE_WORDS[kind].isCount ? COUNTS : [0, 1.4 * S];
     return paragraph(
       kind,
       amounts.map((amount) => amountClause({ kind, window: WHOLE_RUN, limitUs: S }, amount, 'request')),
     );
   });
+}
+
+/** One clause for each declared metric that can count as a wait, and one for a goal that was not reached. */
+function waitClauses(): readonly string[] {
+  const names = RUN_METRICS.flatMap(namesOf).map((name) => name.replace('*', 'agents'));
+  const waits = waitsOf({ ...NO_SUMMARY, metrics: Object.fromEntries(names.map((name) => [name, 1])) });
+  const measures = [...waits.map((metric) => ({ metric })), { metric: 'benchmark_total', isLowerBound: true }];
+  return measures.map((measure) => amountClause({ kind: 'wait', window: WHOLE_RUN, ...measure }, 1.4 * S, 'request'));
 }
 
 function comparisonParagraphs(): readonly string[] {

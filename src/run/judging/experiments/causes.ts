@@ -80,7 +80,8 @@ export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Su
   if (subsets.length === 0) subsets = yield* minimalSubsets(test, runner.all);
 
   // 4. If a rare damage hits few requests, a combination of faults probably reproduces it by chance. Only single faults count then.
-  const hitsFewRequests = ['failed', 'unanswered', 'slow'].includes(damage.kind) && damage.amount < FEW_REQUESTS;
+  const hitsFewRequests =
+    ['failed', 'unanswered', 'unsent', 'slow'].includes(damage.kind) && damage.amount < FEW_REQUESTS;
   if (isRare && hitsFewRequests) subsets = subsets.filter((subset) => subset.length === 1);
 
   return { source: subsets.length === 0 ? 'chance' : 'faults', subsets, ...counts };

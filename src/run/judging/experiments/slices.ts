@@ -18,14 +18,15 @@ export class Slices {
   sliceUs = FIRST_SLICE_US;
   private slices = new Map<number, GrowingSlice>();
 
-  add(sentUs: number, waitUs: number, outcome: 'succeeded' | 'failed' | 'unanswered'): void {
+  add(sentUs: number, waitUs: number, outcome: 'succeeded' | 'failed' | 'unanswered' | 'unsent'): void {
     const slice = this.sliceAt(sentUs);
     slice.waitUs += waitUs;
     if (outcome === 'failed') slice.firstFailedUs = earlier(slice.firstFailedUs, Math.max(0, sentUs));
 
     // `longestUs` covers all outcomes, and `slowestUs` only the successes.
     if (waitUs > slice.longestUs) slice.longestUs = waitUs;
-    if (outcome !== 'succeeded') slice[outcome]++;
+    if (outcome === 'unsent') slice.unsent = (slice.unsent ?? 0) + 1;
+    if (outcome !== 'succeeded') slice[outcome === 'failed' ? 'failed' : 'unanswered']++;
     else {
       let bin = 0;
       while (bin < LATENCY_LIMITS_US.length && waitUs > LATENCY_LIMITS_US[bin]!) bin++;
@@ -51,6 +52,7 @@ export class Slices {
         failed: 0,
         firstFailedUs: undefined,
         unanswered: 0,
+        unsent: undefined,
         waitUs: 0,
         longestUs: 0,
         slowestUs: 0,
@@ -71,6 +73,7 @@ export class Slices {
       slice.failed += part.failed;
       if (part.firstFailedUs !== undefined) slice.firstFailedUs = earlier(slice.firstFailedUs, part.firstFailedUs);
       slice.unanswered += part.unanswered;
+      if (part.unsent !== undefined) slice.unsent = (slice.unsent ?? 0) + part.unsent;
       slice.waitUs += part.waitUs;
       slice.longestUs = Math.max(slice.longestUs, part.longestUs);
       slice.slowestUs = Math.max(slice.slowestUs, part.slowestUs);
@@ -86,6 +89,16 @@ function addedCounts(one: readonly number[], other: readonly number[]): number[]
 
 export function requestsIn({ succeeded, failed, unanswered }: Slice): number {
   return sum(succeeded) + failed + unanswered;
+}
+
+/** The number of operations that were still waiting for a caller when the run ended. */
+export function unsentIn({ unsent = 0 }: Slice): number {
+  return unsent;
+}
+
+/** The number of requests that were sent, and got no response. */
+export function withoutResponseIn(slice: Slice): number {
+  return slice.unanswered - unsentIn(slice);
 }
 
 /** The number of successful requests that took longer than `limitUs`, which must be one of `LATENCY_LIMITS_US`. */

@@ -107,7 +107,7 @@ export class Summarizer {
     const { startUs } = this;
     const endUs = this.run.cluster.simulator.nowUs - startUs;
     for (const { kind, sinceUs, waitedUs } of unanswered) {
-      this.slices[kind.type]?.add(sinceUs - startUs, waitedUs, 'unanswered');
+      this.slices[kind.type]?.add(sinceUs - startUs, waitedUs, kind.isQueued ? 'unsent' : 'unanswered');
     }
     const isApi = isJudgedByApiCalls(result.metrics);
     const slices = this.slices[isApi ? 'api-call' : 'etcd-request']!;

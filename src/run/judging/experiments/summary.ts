@@ -53,6 +53,8 @@ export interface Slice {
   /** When the first of the failed requests was sent; undefined if none failed. */
   readonly firstFailedUs?: number | undefined;
   readonly unanswered: number;
+  /** How many of the unanswered ones were never sent, because they waited for a caller of their stream; undefined if none. */
+  readonly unsent?: number | undefined;
   /** The sum (`waitUs`) and the maximum (`longestUs`) of the latencies of all requests, whatever their outcome. */
   readonly waitUs: number;
   readonly longestUs: number;

@@ -1,0 +1,98 @@
+/* Tests that a verdict says what happened to the requests, and how its counts relate to the metrics. */
+
+import { describe, expect, test } from 'vitest';
+import { keyMetricsOf } from '../../../src/explain/verdict/key-metrics.js';
+import { verdictOf } from '../../../src/explain/verdict/verdict.js';
+import { explainRun, parseScenario } from '../../../src/index.js';
+import { recorded } from '../../page/recorded.js';
+
+type Settings = Readonly<Record<string, string>>;
+
+const PUTS = `
+name: puts
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 5ms } } }
+workload: { kind: open-loop, operations: put, rate: 15/s }
+stop: { after: 4s }
+`;
+
+function observed(set: Settings): string {
+  const { answer, reason } = verdictOf(recorded(PUTS, set));
+  return `${answer} ${reason}`;
+}
+
+describe('if requests fail without a fault', () => {
+  const DUPLICATE_KEYS = { workload: '{ kind: benchmark-txn-put, total: 10, txn-ops: 4 }' };
+  const QUOTE = 'The most frequent error is "etcdserver: duplicate key given in txn request".';
+
+  test('the verdict quotes the most frequent error', () => {
+    expect(observed(DUPLICATE_KEYS)).toContain(QUOTE);
+  });
+
+  test('the verdict also quotes it beside a fault that is not the cause', () => {
+    const set = { ...DUPLICATE_KEYS, faults: '[{ at: 0s, action: clock-drift, target: m2 }]' };
+    expect(explainRun(parseScenario(PUTS, { set }), { cache: false }).verdict.cause).toContain(QUOTE);
+  });
+
+  test('a known reason takes the place of the error', () => {
+    const text = observed({ 'client.request-timeout': '20ms' });
+    expect(text).toContain('The request timeout of 20 ms is below');
+    expect(text).not.toContain('most frequent error');
+  });
+});
+
+describe('operations that are still queued at the end', () => {
+  const jobs = (rate: string): Settings => ({
+    workload: `{ kind: mixed, streams: { jobs: { operation: put, rate: ${rate}, callers: 1, to: m2 } } }`,
+  });
+
+  test('have waited for a caller, and did not go unanswered', () => {
+    const run = recorded(PUTS, jobs('100/s'));
+    const { answer, reason } = verdictOf(run);
+    expect(answer).toBe(`${run.result.metrics['unanswered']!.value} operations were never sent.`);
+    expect(reason).toContain('They waited for a free caller.');
+    expect(reason).not.toContain('no response');
+    expect(keyMetricsOf(run.result, undefined)[0]!.label).toBe('operations never sent');
+  });
+
+  test('are counted apart from the request behind which they wait', () => {
+    const text = observed({ ...jobs('10/s'), faults: '[{ at: 1s, action: pause, target: m2 }]' });
+    expect(text).toContain('One request got no response.');
+    expect(text).toMatch(/\d+ operations were never sent/);
+  });
+});
+
+describe('the note that counts include the warm-up', () => {
+  const hang = (at: string, length: string): string => `[{ at: ${at}, action: pause, target: m1, for: ${length} }]`;
+  const DEADLINE = { 'client.request-timeout': '300ms' };
+  const SLOW_START = '[{ at: 0.5s, action: egress-delay, target: m1, delay: 90ms, for: 1.5s }]';
+
+  test.each<[string, boolean, Settings]>([
+    ['requests fail in the warm-up', true, { ...DEADLINE, faults: hang('1s', '600ms') }],
+    ['requests fail later, since their total differs', true, { ...DEADLINE, faults: hang('3.1s', '600ms') }],
+    ['requests are slow in the warm-up', true, { faults: SLOW_START }],
+    ['the verdict only gives the length of an outage', false, { faults: hang('3.1s', '600ms') }],
+    ['nothing happens', false, {}],
+  ])('if %s, is given: %s', (_, isGiven, set) => {
+    expect(observed({ ...set, 'warm-up': '3s' }).includes('include the warm-up')).toBe(isGiven);
+  });
+
+  test('is not given without a warm-up', () => {
+    expect(observed({ ...DEADLINE, faults: hang('1s', '600ms') })).not.toContain('warm-up');
+  });
+});
+
+describe('a calm verdict', () => {
+  test('gives the medians by route in a whole sentence', () => {
+    expect(observed({})).toMatch(/ The median is \d+ ms through the leader and \d+ ms through a follower\.$/);
+  });
+
+  test('says that every request goes to the leader only if that holds for every kind of request', () => {
+    const withReadsTo = (member: string): string =>
+      observed({
+        workload: `{ kind: mixed, streams: { w: { operation: put, rate: 15/s, to: m1 }, r: { operation: get, rate: 2/s, to: ${member} } } }`,
+      });
+    expect(withReadsTo('m1')).toContain('Every request goes to the leader.');
+    expect(withReadsTo('m2')).toMatch(/The median write takes \d+ ms through the leader\./);
+  });
+});
