@@ -47,9 +47,9 @@ test('the scenarios cover every built-in workload', () => {
 });
 
 describe('a fault that is called harmless doubles no latency and no duration', () => {
-  test('in a quick sample', () => expectLaw(['watches', 'leases', 'benchmark watch-latency'], [1]));
+  test('in a quick sample', () => expectLaw(['watches'], [6, 7]));
 
-  test('with any workload', { tags: 'long' }, () => expectLaw(WORKLOAD_NAMES, [2, 3]));
+  test('with any workload', { tags: 'long' }, () => expectLaw(WORKLOAD_NAMES, [10, 11]));
 });
 
 describe('a fault that harms only one party', () => {

@@ -86,7 +86,7 @@ describe('the input files of a sweep', () => {
 test.each([
   ['finished', 'the same command without --resume starts'],
   ['interrupted', 'the same command without --resume, and with another --out, starts'],
-])('if --resume is refused for a %s sweep, the hint leads to a command that works', async (state, hint) => {
+])('if --resume is refused for a sweep that is %s, the hint leads to a command that works', async (state, hint) => {
   const folder = emptyFolder();
   const sweep = (delays: string, out: string, ...more: readonly string[]) =>
     invoke(
