@@ -1,5 +1,7 @@
+import { resolve } from 'node:path';
 import { runJob } from '../jobs/executor.js';
-import { type Inspection, PlugInCode } from './load.js';
+import { commandInspections } from './command-inspections.js';
+import { type Inspection, joinInspections } from './load.js';
 import type { PlugInDescription } from './plug-in.js';
 
 /**
@@ -16,6 +18,19 @@ export async function describePlugIns(
 
 /** Like `describePlugIns`, but also returns the hashes of the plug-ins' files, and whether runs with them can be cached. */
 export async function inspectPlugIns(files: readonly string[], patienceMs?: number): Promise<Inspection> {
-  if (files.length === 0) return new PlugInCode(files).inspect(undefined);
-  return runJob({ url: new URL('./describe-worker.js', import.meta.url) }, files, { plugIns: files, patienceMs });
+  const known = commandInspections();
+  const newFiles = files.filter((file) => !known.has(resolve(file)));
+  if (newFiles.length > 0) {
+    const worker = { url: new URL('./describe-worker.js', import.meta.url) };
+    const inspections: Inspection[] = await runJob(worker, newFiles, { plugIns: newFiles, patienceMs });
+    for (const [i, file] of newFiles.entries()) known.set(resolve(file), inspections[i]!);
+  }
+
+  // A file may have been inspected under another spelling of its path.
+  return joinInspections(
+    files.map((file) => {
+      const { described, identity } = known.get(resolve(file))!;
+      return { described: described.map((plugIn) => ({ ...plugIn, file })), identity };
+    }),
+  );
 }

@@ -38,6 +38,27 @@ export interface Inspection {
   readonly identity: PlugInIdentity;
 }
 
+/** The inspection of several files that are used together. @throws PlugInError if two of them have the same name */
+export function joinInspections(inspections: readonly Inspection[]): Inspection {
+  const described = inspections.flatMap((each) => each.described);
+  for (const [i, plugIn] of described.entries()) checkNameIsFree(plugIn, described.slice(0, i));
+  const identities = inspections.map(({ identity }) => identity);
+  const identity = {
+    inputs: identities.flatMap(({ inputs }) => inputs),
+    unknown: identities.flatMap(({ unknown }) => unknown),
+    prints: identities.some(({ prints }) => prints),
+  };
+  return { described, identity };
+}
+
+/** @throws PlugInError if a built-in or an earlier plug-in of the same kind has the name */
+function checkNameIsFree({ file, kind, name }: PlugInDescription, earlier: readonly PlugInDescription[]): void {
+  if (RESERVED_NAMES[kind].includes(name))
+    throw new PlugInError(file, 'P1', `takes the name of a built-in ${kind}: ${name}`);
+  const first = earlier.find((other) => other.kind === kind && other.name === name);
+  if (first !== undefined) throw new PlugInError(file, 'P1', `is a second ${kind} named ${name}, after ${first.file}`);
+}
+
 /** The files of plug-ins, and all that they import. They are read once, and evaluated again for each run. */
 export class PlugInCode {
   private readonly files: readonly string[];
@@ -51,20 +72,23 @@ export class PlugInCode {
 
   /** Loads the plug-ins once, to describe them and to find all files that they import. @throws PlugInError */
   async inspect(watchdog: Watchdog | undefined): Promise<Inspection> {
+    return joinInspections(await this.inspectEach(watchdog));
+  }
+
+  /** Like `inspect`, but returns one inspection per file. */
+  async inspectEach(watchdog: Watchdog | undefined): Promise<Inspection[]> {
     const described = await this.forOneRun(watchdog, (plugIns) => plugIns.map(description));
-    const all = described.map(({ kind, name }, i) => ({
-      owner: `the ${kind} ${name}`,
-      ...this.graph!.contentsOf(this.entries[i]!),
-    }));
-    const inputs = all.flatMap(({ owner, files }) =>
-      files.map(({ name, fingerprint }, i) => ({
+    return described.map((plugIn, fileIndex) => {
+      const owner = `the ${plugIn.kind} ${plugIn.name}`;
+      const { files, outside, prints } = this.graph!.contentsOf(this.entries[fileIndex]!);
+      const inputs = files.map(({ name, fingerprint }, i) => ({
         name: i === 0 ? owner : `${name}, imported by ${owner}`,
         fingerprint,
-      })),
-    );
-    // `outside` names a dependency on anything but these files, such as `uses Date`.
-    const unknown = all.flatMap(({ owner, outside }) => (outside === undefined ? [] : `${owner}: ${outside}`));
-    return { described, identity: { inputs, unknown, prints: all.some(({ prints }) => prints) } };
+      }));
+      // `outside` names a dependency on anything but these files, such as `uses Date`.
+      const unknown = outside === undefined ? [] : [`${owner}: ${outside}`];
+      return { described: [plugIn], identity: { inputs, unknown, prints } };
+    });
   }
 
   /**
@@ -101,18 +125,15 @@ export class PlugInCode {
     const { Evaluation, ModuleGraph } = await import('./modules/index.js');
     this.graph ??= new ModuleGraph();
     const evaluation = new Evaluation(this.graph);
-    const fileByName = new Map<string, string>();
+    const described: PlugInDescription[] = [];
     const plugIns: PlugIn[] = [];
-    for (const [fileIndex, file] of this.files.entries()) {
+    for (const fileIndex of this.files.keys()) {
       const outer = watchdog?.begin({ file: fileIndex, doing: 'loading' }, 0);
       const plugIn = await this.evaluate(fileIndex, evaluation);
       if (outer !== undefined) watchdog!.end(outer);
-      const { kind, name } = description(plugIn);
-      if (RESERVED_NAMES[kind].includes(name))
-        throw new PlugInError(file, 'P1', `takes the name of a built-in ${kind}: ${name}`);
-      const first = fileByName.get(`${kind} ${name}`);
-      if (first !== undefined) throw new PlugInError(file, 'P1', `is a second ${kind} named ${name}, after ${first}`);
-      fileByName.set(`${kind} ${name}`, file);
+      const own = description(plugIn);
+      checkNameIsFree(own, described);
+      described.push(own);
       plugIns.push(plugIn);
     }
     return plugIns;

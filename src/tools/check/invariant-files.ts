@@ -25,9 +25,9 @@ export async function withInvariants(
   if (!isOwn && files.length === 0) return recorded;
 
   // A recorded file that is gone may be the one that the user names at its new place.
-  const given = await describe(await loadPlugInsOfKind(files, 'invariant'));
+  const given = await describePlugIns(await loadPlugInsOfKind(files, 'invariant'));
   const gone = recordedFiles.filter((file) => !existsSync(file));
-  const kept = (await describe(recordedFiles.filter((file) => !gone.includes(file)))).filter(
+  const kept = (await describePlugIns(recordedFiles.filter((file) => !gone.includes(file)))).filter(
     ({ kind, name }) => kind !== 'invariant' || !given.some((each) => each.name === name),
   );
   const plugIns = [...kept, ...given];
@@ -44,8 +44,4 @@ export async function withInvariants(
   for (const file of gone)
     printStderr(`warning: the recorded plug-in ${file} is left out, since there is no such file`);
   return { ...recorded, plugIns: plugIns.map(({ file }) => file) };
-}
-
-async function describe(files: readonly string[]): ReturnType<typeof describePlugIns> {
-  return files.length === 0 ? [] : describePlugIns(files);
 }
