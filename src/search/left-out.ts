@@ -10,6 +10,7 @@ import type { PlugInDescription } from '../run/plug-ins/index.js';
 import { countedInDigits } from '../words/number.js';
 import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';
+import { MAX_DELAY_WITH_LARGE_VALUES_MS } from './members/grammar.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 
 /** Why a search cannot run on the Raft core, which is Raft without clocks, clients or a store; undefined if it can. */
@@ -39,11 +40,14 @@ export function omissions(
   // A violation ends the search early, and claims nothing about the rest of the variant.
   const replaced = found === undefined ? plugIns.flatMap(({ decisions }) => decisions ?? []) : [];
   const uncalled = replaced.filter((name) => !calledDecisions.has(name));
+  const lacksLargeValues =
+    levels.members.runs > 0 && (constraints.settings?.delayMs ?? 0) > MAX_DELAY_WITH_LARGE_VALUES_MS;
   return [
     ...(reason === undefined ? [] : [`the Raft core, since ${reason}`]),
     ...(abandonedRuns === 0
       ? []
       : [`${countedInDigits(abandonedRuns, 'run')} of the Raft core, in which the variant needed a clock`]),
+    ...(lacksLargeValues ? [`large values, since the one-way delay is over ${MAX_DELAY_WITH_LARGE_VALUES_MS} ms`] : []),
     ...invariants,
     ...uncalled.map((name) => `the variant's decision ${name}, since no completed run called it`),
   ];

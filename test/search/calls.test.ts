@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { Stream } from '../../src/engine/index.js';
-import { type CallTemplate, callShape, fillIn } from '../../src/search/members/call.js';
+import { type CallTemplate, callShape, describeCalls, fillIn } from '../../src/search/members/call.js';
 import { CHECKED_FAULTS } from '../../src/search/members/drawn-faults.js';
 import { drawSchedule } from '../../src/search/members/random-schedule.js';
 import { runSchedule } from '../../src/search/members/run.js';
 import { PLAIN_SETTINGS, scheduleShape } from '../../src/search/members/schedule.js';
+import { varySchedule } from '../../src/search/members/vary.js';
 
 test('random schedules serialize to valid JSON and cover every call, option and fault', () => {
   const schedules = Array.from({ length: 150 }, (_, i) => drawSchedule(new Stream(`drawn/${i}`), {}));
@@ -45,4 +46,29 @@ test('a progress notification is not sent to a watch that the member has not yet
     true,
     false,
   ]);
+});
+
+test('a step gives the size of each large value, next to its put', () => {
+  const put = (key: string, sizeBytes: number) =>
+    ({ kind: 'put', key, value: { text: '$newValue', sizeBytes } }) as const;
+  const txn = { kind: 'txn', compares: [], success: [put('k1', 8)], failure: [put('k2', 2_000_000)] } as const;
+  expect(describeCalls([{ ...put('k0', 600_000), previousKv: true }, txn])).toBe(
+    'put k0 (previousKv, size 600 kB), then txn put k1 else put k2 (size 2 MB)',
+  );
+});
+
+test.each([
+  [undefined, true],
+  [20, true],
+  [21, false],
+  [250, false],
+])('with a fixed one-way delay of %s ms, whether large values are drawn is %s', (delayMs, areDrawn) => {
+  const constraints = { settings: delayMs === undefined ? {} : { delayMs } };
+  const drawsLargeValue = (_: unknown, i: number): boolean => {
+    const draws = new Stream(`large/${i}`);
+    const run = drawSchedule(draws, constraints);
+    const variation = varySchedule(draws, { run, moment: { atMs: 100, member: 1 } } as never, constraints);
+    return JSON.stringify([run, variation]).includes('"sizeBytes":600000');
+  };
+  expect(Array.from({ length: 40 }).some(drawsLargeValue)).toBe(areDrawn);
 });

@@ -61,6 +61,13 @@ describe('with a fixed delay', () => {
     expect(stderr).toContain('warning: the election timeout of 1000 ms');
   });
 
+  test('a pass says that large values were left out, unless the delay is short', { tags: 'long' }, async () => {
+    const outputAt = async (delay: string) =>
+      (await typed(`etcdsim check --runs 1 --core-runs 0 --seed 1 --set delay=${delay}`, emptyFolder())).stdout;
+    expect(await outputAt('250ms')).toContain('large values, since the one-way delay is over 20 ms');
+    expect(await outputAt('20ms')).not.toContain('large values');
+  });
+
   test('shrinking does not trade a real violation for one that a short timeout causes', async () => {
     const mutant = mutantNamed('forwarded-renewals-ignored');
     const schedule = idle({ delayMs: 150, requestTimeoutMs: 1800 });
