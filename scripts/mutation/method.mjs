@@ -3,4 +3,4 @@
 export const MUTATIONS = { command: 'node scripts/mutation/score.mjs', size: 200, search: 'default', seed: '1' };
 
 /** The search was not developed with these seeds. */
-export const MUTANTS = { command: 'node scripts/mutation/seeded-bugs.mjs', seeds: ['7101', '7102', '7103'] };
+export const MUTANTS = { command: 'node scripts/mutation/seeded-bugs.mjs', seeds: ['7201', '7202', '7203'] };

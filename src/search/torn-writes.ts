@@ -8,7 +8,7 @@
  * can keep both changes without that commit index. See docs/studies/found-in-etcd.md.
  */
 
-import type { WalWrite } from '../model/etcd/unsynced-writes.js';
+import type { MemberDecisions, WalWrite } from '../model/etcd/decisions.js';
 import type { MemoryStorage } from '../model/raft/memory-storage.js';
 import type { Entry } from '../model/raft/types.js';
 
@@ -20,8 +20,13 @@ export function changesAfter(storage: MemoryStorage, commit: number): number[] {
   return typeof entries === 'string' ? [] : changesAmong(entries);
 }
 
+/** Adds the workaround to a member's decision about a torn write, which a built-in bug may have replaced. */
+export function storingCommitFirst({ tornRecordsToKeep }: MemberDecisions): MemberDecisions['tornRecordsToKeep'] {
+  return (records, storage) => tornRecordsToKeep(withoutSecondChange(records, storage), storage);
+}
+
 /** The longest prefix of a torn write's records that leaves at most one uncommitted change. Nearly always, that is all of them. */
-export function withoutSecondChange(records: readonly WalWrite[], storage: MemoryStorage): readonly WalWrite[] {
+function withoutSecondChange(records: readonly WalWrite[], storage: MemoryStorage): readonly WalWrite[] {
   let { commit } = storage.initialState().hardState;
   let changes = changesAfter(storage, commit);
   let safeCount = 0;

@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { Stream } from '../../src/engine/index.js';
 import { Observations } from '../../src/model/observations.js';
-import { runCoreSchedule } from '../../src/search/core/run.js';
-import type { CoreSchedule } from '../../src/search/core/schedule.js';
-import { type Counterexample, readCounterexample } from '../../src/search/counterexample.js';
+import { drawCluster } from '../../src/search/core/random-cluster.js';
+import { runCoreSchedule, runRandomWalk } from '../../src/search/core/run.js';
+import type { CoreSchedule, CoreStep } from '../../src/search/core/schedule.js';
+import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.js';
 import { runAtItsLevel } from '../../src/search/levels.js';
 import { Script } from './core/script.js';
 
@@ -52,4 +54,38 @@ it('a torn write in an etcdsim 1.3 schedule loses a committed write unless the p
   const { schedule } = stored('test/search/torn-commit.json');
   expect(runAtItsLevel(schedule).violation?.property).toBe('Leader Completeness');
   expect(runAtItsLevel({ ...schedule, edition: 2 }).violation).toBeUndefined();
+});
+
+it('random walks cut the power during the writes of entries, of votes and of snapshots', () => {
+  const tornAfter = new Map<string, number>();
+  for (let run = 0; run < 300; run++) {
+    const steps: CoreStep[] = [];
+    runRandomWalk(drawCluster(new Stream(`torn/${run}`), {}), { onStep: (step) => steps.push(step) });
+    for (const [i, { keptRecords, member }] of steps.entries()) {
+      const type = steps[i - 1]?.member === member ? steps[i - 1]!.message?.type : undefined;
+      if (keptRecords && type !== undefined) tornAfter.set(type, (tornAfter.get(type) ?? 0) + 1);
+    }
+  }
+  for (const type of ['MsgApp', 'MsgVote', 'MsgSnap']) expect(tornAfter.get(type), type).toBeGreaterThanOrEqual(10);
+});
+
+describe('a snapshot that is stored before the log is cut', () => {
+  const mutant = mutantNamed('snapshot-before-log-is-cut');
+  // The last step cuts the power while m1, whose conflicting log ends at index 3, stores a snapshot at index 2.
+  const { schedule } = stored('test/search/torn-snapshot.json') as { schedule: CoreSchedule };
+
+  it('violates Log Recovery, which unchanged code does not', () => {
+    expect(runCoreSchedule(schedule, { mutant }).violation?.property).toBe('Log Recovery');
+    expect(runCoreSchedule(schedule).violation).toBeUndefined();
+  });
+
+  it('does no harm if the write ends before the power loss', () => {
+    const { atMs, member } = schedule.steps.at(-1)!;
+    const ending: CoreStep[] = [
+      { atMs, member, action: 'resume' },
+      { atMs: atMs + 1, member, action: 'power-loss' },
+    ];
+    const steps = [...schedule.steps.slice(0, -1), ...ending];
+    expect(runCoreSchedule({ ...schedule, steps }, { mutant }).violation).toBeUndefined();
+  });
 });

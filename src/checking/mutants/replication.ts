@@ -7,7 +7,7 @@ import type { MemberState } from '../../model/raft/member-state.js';
 import type { MemoryStorage } from '../../model/raft/memory-storage.js';
 import { majorityIndex } from '../../model/raft/quorum/majority.js';
 import { normalEntry } from '../../model/raft/replication.js';
-import type { Entry, MemberId } from '../../model/raft/types.js';
+import type { Entry, MemberId, Snapshot } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
 /** By disk: the entries beyond the end of its log that an overwrite has discarded. A real WAL still has their records. */
@@ -35,6 +35,30 @@ const replayRevivesOverwritten = withDecisions(() => ({
     return storage;
   },
 }));
+
+/** The entries of a stored log that lie beyond a snapshot. */
+function entriesAfter({ index }: Snapshot, storage: MemoryStorage): readonly Entry[] {
+  const end = storage.lastIndex() + 1;
+  const entries = index + 1 < end ? storage.entries(index + 1, end, Number.POSITIVE_INFINITY) : [];
+  return typeof entries === 'string' ? [] : entries;
+}
+
+/** A snapshot is stored in two steps: first the snapshot, and then the removal of the old log. A power loss can come in between. */
+const snapshotBeforeLogIsCut = withDecisions(() => {
+  let uncutEntries: readonly Entry[] = [];
+  return {
+    tornRecordsToKeep(records, storage) {
+      const { snapshot, entries } = records.at(-1) ?? {};
+      if (snapshot !== undefined && entries?.length === 0) uncutEntries = entriesAfter(snapshot, storage);
+      return records;
+    },
+    replayWal(storage) {
+      storage.append(uncutEntries);
+      uncutEntries = [];
+      return storage;
+    },
+  };
+});
 
 /** Seeded bugs in the log: appending, acknowledging, committing, and snapshots. */
 export const replicationMutants: readonly Mutant[] = [
@@ -188,13 +212,18 @@ export const replicationMutants: readonly Mutant[] = [
     property: 'Log Matching',
     overrides: withDecisions(() => ({
       storeSnapshot: (storage, snapshot) => {
-        const from = snapshot.index + 1;
-        const end = storage.lastIndex() + 1;
-        const kept = from < end ? storage.entries(from, end, Number.POSITIVE_INFINITY) : [];
+        const kept = entriesAfter(snapshot, storage);
         storage.applySnapshot(snapshot);
-        if (typeof kept !== 'string') storage.append(kept);
+        storage.append(kept);
       },
     })),
+  },
+  {
+    name: 'snapshot-before-log-is-cut',
+    source:
+      'openraft pull request 559: a crash during the installation of a snapshot leaves the conflicting log behind it',
+    property: 'Log Recovery',
+    overrides: snapshotBeforeLogIsCut,
   },
   {
     name: 'replay-revives-overwritten',

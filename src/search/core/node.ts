@@ -36,7 +36,7 @@ import {
   type Snapshot,
 } from '../../model/raft/types.js';
 import { APPLICATION } from '../steering/traits.js';
-import { changesAfter, withoutSecondChange } from '../torn-writes.js';
+import { changesAfter, storingCommitFirst } from '../torn-writes.js';
 import type { PrecautionName } from './precautions.js';
 import type { NodeStart, RaftNode, StartRaftNode } from './raft-node.js';
 import { ReadLedger } from './read-ledger.js';
@@ -165,7 +165,9 @@ export class CoreNode {
     this.decisions = decisions;
     this.reporter = new CoreReporter(env, this.raw, config);
     this.reads = new ReadLedger();
-    const precaution = env.takesPrecaution('store-commit-first') && { tornRecordsToKeep: withoutSecondChange };
+    const precaution = env.takesPrecaution('store-commit-first') && {
+      tornRecordsToKeep: storingCommitFirst(decisions),
+    };
     this.wal = new UnsyncedWrites(storage, { ...decisions, ...precaution });
     this.wal.onDurable = (write) => this.reporter.stored(write);
 

@@ -54,6 +54,14 @@ const ANYTHING: WalkProfile = {
     ['progressed', [0, 0, 2], (walk) => walk.partition()],
     ['progressed', [0, 0, 0, 2], (walk, node) => walk.losePower(node)],
     ['progressed', [0, 0, 6], (walk) => walk.cluster.act('read', walk.leader())],
+    // Every member that lags then needs a snapshot, even one whose conflicting log is longer than that snapshot.
+    ['progressed', [0, 0, 8], (walk, node) => walk.cluster.act('compact', node)],
+  ],
+  // The writes of entries, of a vote, and of a snapshot. The rarer a write is, the more often it is interrupted.
+  tornWrites: [
+    ['MsgApp', [0, 0, 0, 0, 0, 0, 0, 1]],
+    ['MsgVote', [0, 0, 0, 0, 0, 2]],
+    ['MsgSnap', [0, 4]],
   ],
 };
 
