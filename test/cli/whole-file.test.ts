@@ -11,7 +11,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { writeWhole } from '../../src/cli/whole-file.js';
@@ -239,4 +239,26 @@ describe('overwriting an existing file', () => {
     expect(readFileSync(file, 'utf8')).toBe('old');
     expect(readdirSync(folder)).toEqual(['report.html']);
   });
+});
+
+test("files in pieces are written even if writeFile takes no pieces, as under Yarn's Plug'n'Play", {
+  tags: 'long',
+}, () => {
+  const folder = emptyFolder();
+  const preload = `
+    const { promises } = require('node:fs');
+    const { writeFile } = promises;
+    promises.writeFile = (path, data, ...rest) =>
+      typeof data === 'string' || ArrayBuffer.isView(data) ? writeFile(path, data, ...rest) : Promise.reject(new TypeError('pieces'));
+  `;
+  writeFileSync(join(folder, 'preload.cjs'), preload);
+  const etcdsim = (command: string) =>
+    execFileSync(process.execPath, ['--require', './preload.cjs', resolve('dist/main.js'), ...command.split(' ')], {
+      cwd: folder,
+      stdio: 'pipe',
+    });
+  etcdsim('sweep hello --vary delay=1ms,2ms --set workload.count=5 --jobs 1 --out delays');
+  etcdsim('run hello --set workload.count=5 --openmetrics run.om');
+  expect(readFileSync(join(folder, 'delays/runs.csv'), 'utf8')).toContain('put_latency_mean');
+  expect(readFileSync(join(folder, 'run.om'), 'utf8')).toMatch(/# EOF\n$/);
 });
