@@ -7,6 +7,7 @@ import {
   checkSafety,
   checkSchedule,
   type Invariant,
+  type InvariantEvent,
   invariant,
   PlugInError,
 } from '../../../src/index.js';
@@ -99,6 +100,44 @@ describe('the type of an event', () => {
       }),
     });
     expect(Object(errorOf(typedInvariant)).violation.text).toBe('term 3');
+  });
+
+  test('is inferred in the forms that the guide names, and is any event without a parameter of start', () => {
+    const events = ['term-changed'] as const;
+    const tooHigh = (term: number): string | undefined => (term < 3 ? undefined : `term ${term}`);
+    const forms = [
+      invariant({ ...named, events, start: (_view) => ({ after: (event) => tooHigh(event.term) }) }),
+      invariant({
+        ...named,
+        events,
+        start() {
+          return { after: (event) => tooHigh(event.term) };
+        },
+      }),
+      invariant({
+        ...named,
+        events,
+        start: () => ({
+          after(event) {
+            // Inferring the fields here would break this line, which has always compiled.
+            const seen: (typeof event)[] = [event as InvariantEvent];
+            return seen[0]?.kind === 'term-changed' ? tooHigh(seen[0].term) : undefined;
+          },
+        }),
+      }),
+      // The changelog's upgrade step for the same line in the other forms.
+      invariant({
+        ...named,
+        events,
+        start: (_view) => ({
+          after(event: InvariantEvent) {
+            const seen: (typeof event)[] = [event as InvariantEvent];
+            return seen[0]?.kind === 'term-changed' ? tooHigh(seen[0].term) : undefined;
+          },
+        }),
+      }),
+    ];
+    expect(forms.map((form) => Object(errorOf(form)).violation.text)).toEqual(Array(4).fill('term 3'));
   });
 
   test('still allows tests for other kinds, and annotations of its own', () => {
