@@ -102,7 +102,7 @@ describe('the type of an event', () => {
     expect(Object(errorOf(typedInvariant)).violation.text).toBe('term 3');
   });
 
-  test('is inferred in the forms that the guide names, and is any event without a parameter of start', () => {
+  test('is inferred if start declares its parameter, and is any event otherwise', () => {
     const events = ['term-changed'] as const;
     const tooHigh = (term: number): string | undefined => (term < 3 ? undefined : `term ${term}`);
     const forms = [
@@ -110,7 +110,7 @@ describe('the type of an event', () => {
       invariant({
         ...named,
         events,
-        start() {
+        start(_view) {
           return { after: (event) => tooHigh(event.term) };
         },
       }),
