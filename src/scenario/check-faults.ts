@@ -11,15 +11,31 @@ import { disablesMember, effectOf } from '../model/faults/index.js';
 import type { NetemConfig } from '../model/network/types.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkOptions } from './check-options.js';
+import { checkStrayKeys } from './check-stray-keys.js';
 import { type Choices, namesOf } from './choices.js';
 import { checkTargets, sideOf, targetsOf } from './fault-targets.js';
-import type { KeyPath } from './path.js';
+import { isMap, type KeyPath, valueAt } from './path.js';
 import { FAULT_KEYS, type FaultFile } from './schema.js';
 
 export function checkFaults(context: CheckContext): void {
   for (const [i, fault] of (context.file.faults ?? []).entries()) {
-    if (fault !== undefined) checkFault(context, fault, ['faults', i]);
+    if (fault === undefined) checkUnreadFault(context, ['faults', i]);
+    else checkFault(context, fault, ['faults', i]);
   }
+}
+
+/** Checks the other keys of a fault whose time, action or target is missing or invalid. One of them may be the missing key. */
+function checkUnreadFault(context: CheckContext, path: KeyPath): void {
+  const written = valueAt(context.data, path);
+  if (!isMap(written)) return;
+  const { faults } = context.choices;
+  const fault = faults.find(({ name }) => name === written['action']);
+  if (fault === undefined) {
+    checkStrayKeys(context, { path, by: 'action', known: FAULT_KEYS, choices: faults });
+    return;
+  }
+  const options = Object.fromEntries(Object.entries(written).filter(([key]) => !FAULT_KEYS.includes(key)));
+  checkOptions(context, fault.options ?? {}, options, { path, others: FAULT_KEYS });
 }
 
 function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): void {
@@ -33,7 +49,10 @@ function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): voi
     const message = 'missing; expected the time at which it is injected, such as at: 2s';
     add({ path: [...path, 'at'], message, hint: 'at counts from the start of the workload' });
   }
-  if (!isKnown) return;
+  if (!isKnown) {
+    checkStrayKeys(context, { path, by: 'action', known: FAULT_KEYS, choices: choices.faults });
+    return;
+  }
   const { options: declared = {}, isMomentary, whyNotLeader } = choices.faults.find(({ name }) => name === action)!;
   checkOptions(context, declared, options, { path, others: FAULT_KEYS, target });
   if (isMomentary && forUs !== undefined) {

@@ -16,15 +16,18 @@ import { KUBERNETES_RELEASES } from '../model/workload/apiserver/release.js';
 import { MAX_EXISTING_KEYS } from '../model/workload/existing-keys.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
 import { mixed } from '../model/workload/mixed/index.js';
-import type { StreamChoice } from '../model/workload/mixed/stream.js';
+import { OPERATIONS } from '../model/workload/mixed/operations.js';
+import { STREAM_OPTIONS, type StreamChoice } from '../model/workload/mixed/stream.js';
 import { OPERATION_OPTIONS } from '../model/workload/operation-source.js';
 import { durationText } from '../words/duration.js';
 import { countText } from '../words/number.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice, checkOptions } from './check-options.js';
 import { checkSharedKeys } from './check-shared-keys.js';
+import { checkStrayKeys } from './check-stray-keys.js';
 import { namesOf } from './choices.js';
 import { DEFAULT_VERSION } from './cluster.js';
+import { isMap, valueAt } from './path.js';
 import { resolveRaft, resolveRelease } from './resolve.js';
 
 /** Checks the workload and the balancer with their options, and that the run ends. */
@@ -32,11 +35,15 @@ export function checkWorkload(context: CheckContext): void {
   const { client, workload } = context.file;
   const { workloads } = context.choices;
   if (client?.balancer !== undefined) checkChoice(context, 'balancer', client.balancer, ['client', 'balancer']);
-  if (workload?.kind === undefined || workload.options === undefined) return;
+  if (workload?.kind === undefined || workload.options === undefined) {
+    checkStrayKeys(context, { path: ['workload'], by: 'kind', known: ['kind'], choices: workloads });
+    return;
+  }
   const { kind, options } = workload;
   const path = ['workload', 'kind'];
   if (!checkName(context, { path, name: kind, what: 'workload', known: namesOf(workloads) })) return;
   const { options: declared = {}, isEndless } = workloads.find(({ name }) => name === kind)!;
+  if (declared === mixed.options) checkStreamsWithoutOperation(context, options['streams']);
   if (!checkOptions(context, declared, options, { path: ['workload'], others: ['kind'] })) return;
   const values = optionValues(declared, options);
   checkEnd(context, { isEndless: isEndless?.(values) ?? false, hasCount: 'count' in declared });
@@ -54,6 +61,14 @@ export function checkWorkload(context: CheckContext): void {
   }
   if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared))
     checkElection(context, values as LeaderElectionConfig);
+}
+
+function checkStreamsWithoutOperation(context: CheckContext, streams: unknown): void {
+  const known = Object.keys(STREAM_OPTIONS);
+  for (const [name, stream] of Object.entries(isMap(streams) ? streams : {})) {
+    if (valueAt(stream, ['operation']) !== undefined) continue;
+    checkStrayKeys(context, { path: ['workload', 'streams', name], by: 'operation', known, choices: OPERATIONS });
+  }
 }
 
 /** Warns of a stream or rollout that is due when the run is over. @param option its path within the workload */

@@ -6,15 +6,18 @@
 import { nearest, type OptionProblem, readValue } from '../engine/index.js';
 import { withoutSecrets } from '../words/address.js';
 import { type ErrorPlace, printable, type ScenarioError } from './error.js';
-import { lineToPaste } from './examples.js';
-import { formatPath, type KeyPath, valueAt } from './path.js';
+import { lineToPaste, type SettingExample, yamlLine } from './examples.js';
+import { keyByOtherName, type Translation, translationOf, type UnknownKey } from './guessed-keys.js';
+import { formatPath, isMap, type KeyPath, startsWith, valueAt } from './path.js';
 import { SCENARIO } from './schema.js';
 import {
   examplesFor,
+  isWeight,
   LIST_SETTINGS,
   otherWorkloadSuggestions,
   type Suggestion,
   suggestionsFor,
+  withRequiredKeys,
 } from './suggestions.js';
 
 /** A problem with its path, before its line and column are looked up. */
@@ -75,29 +78,88 @@ function adviceOnKey(
     const examples = [lineToPaste({ path: ['network', 'zones'], value }, place)];
     return { hint: 'give the RTT between zones, and the zone of each host', examples };
   }
-  const suggestions = suggestionsFor(path, data, known);
-  if (suggestions.length === 0) return { hint: `remove it; ${LIST_SETTINGS}` };
-  // A key that is only misspelled is quicker to correct than to paste.
-  return adviceOf(
-    suggestions.map((each) => (known.includes(each.name) ? { ...each, examples: [] } : each)),
-    place,
-  );
+  const unknown = { path, data, known };
+  const translation = translationOf(unknown);
+  if (translation !== undefined) return withLines(translation, { unknown, place });
+  const suggestions = suggestionsFor(unknown);
+  if (suggestions.length === 0) return { hint: isWeight(unknown) ? OTHER_OPERATIONS : NO_SUGGESTION };
+
+  // A key that only has the wrong name is quicker to correct than to paste.
+  const value = valueAt(data, path);
+  const needsLine = (example: SettingExample): boolean =>
+    !isBeside(example.path, path) || (isCollection(value) && !isDeepEqual(example.value, value));
+  const complete = (example: SettingExample) => (place === 'file' ? withRequiredKeys(example, data) : example);
+  const shown = suggestions.map((each) => ({
+    ...each,
+    examples: known.includes(each.name) ? each.examples.filter(needsLine) : each.examples.map(complete),
+  }));
+  const advice = withLines(didYouMean(shown), { unknown, place });
+  // Pasting a line with another value than the user's would run another experiment.
+  const dropsValue =
+    !isCollection(value) &&
+    advice.examples!.length > 0 &&
+    shown.every(({ examples }) => !examples.some((each) => contains(each.value, value)));
+  return dropsValue ? { ...advice, hint: `${advice.hint} Put in your own value.` } : advice;
 }
 
-function adviceOf(suggestions: readonly Suggestion[], place: ErrorPlace['kind']): Advice {
-  const lines = [...new Set(suggestions.flatMap(({ examples }) => examples))].map((each) => lineToPaste(each, place));
+/** Nothing says what the key was for, so removing it may change the experiment. */
+const NO_SUGGESTION = `remove it if it is only a note; otherwise, ${LIST_SETTINGS}`;
+
+const OTHER_OPERATIONS =
+  'give its weight to one of these, or use the workload mixed, which also has lists, watches and leases';
+
+const isCollection = (value: unknown): boolean => typeof value === 'object' && value !== null;
+const isDeepEqual = (a: unknown, b: unknown): boolean => yamlLine(a) === yamlLine(b);
+const contains = (whole: unknown, part: unknown): boolean =>
+  whole === part || (isCollection(whole) && Object.values(whole as object).some((each) => contains(each, part)));
+const isBeside = (path: KeyPath, other: KeyPath): boolean =>
+  path.length === other.length && startsWith(path, other.slice(0, -1));
+
+function didYouMean(suggestions: readonly Suggestion[]): Translation {
   return {
     hint: `did you mean ${printable(suggestions.map(({ name }) => name).join(' or '))}?`,
-    examples: lines.filter(({ length }) => length <= MAX_EXAMPLE_LENGTH).map((line) => printable(withoutSecrets(line))),
+    examples: suggestions.flatMap(({ examples }) => examples),
   };
+}
+
+/** Turns the examples into lines to paste, and says where they go if that is not where the unknown key is. */
+function withLines(
+  { hint, examples }: Translation,
+  { unknown: { path, data }, place }: { readonly unknown: UnknownKey; readonly place: ErrorPlace['kind'] },
+): Advice {
+  const isInPlace = place !== 'flag' && examples.every((each) => isBeside(each.path, path));
+  const lineOf = (example: SettingExample): string =>
+    lineToPaste(isInPlace ? { ...example, path: example.path.slice(-1) } : example, place);
+  const fitting = examples.filter((each) => lineOf(each).length <= MAX_EXAMPLE_LENGTH);
+  const lines = [...new Set(fitting.map(lineOf))].map((line) => printable(withoutSecrets(line)));
+  const where = place === 'flag' ? undefined : whereToPaste(examples, { path, data, isInPlace });
+  return { hint: where === undefined ? hint : `${hint}${hint.endsWith('?') ? '' : '.'} ${where}`, examples: lines };
+}
+
+/** A key that is pasted a second time is an error, and pasting a section over the first would drop that section's other keys. */
+function whereToPaste(
+  examples: readonly SettingExample[],
+  { path, data, isInPlace }: Pick<UnknownKey, 'path' | 'data'> & { readonly isInPlace: boolean },
+): string | undefined {
+  const [first, ...others] = examples;
+  if (first === undefined || others.some((each) => each.path[0] !== first.path[0])) return undefined;
+  const [section] = first.path;
+  const exists = valueAt(data, first.path) !== undefined;
+  if (formatPath(first.path) === 'workload' && exists) return 'It replaces your workload.';
+  if (isInPlace && path.length > 1)
+    return exists && others.length === 0 ? `It replaces your ${first.path.at(-1)}.` : undefined;
+  if (first.path.some((key) => typeof key === 'number')) return undefined;
+  if (isCollection(valueAt(data, [section!]))) return `Merge it into your top-level ${section} section.`;
+  return path.length > 1 && first.path.length === 1 ? 'It belongs at the top level.' : undefined;
 }
 
 function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string): Problem {
   const advise = (place: ErrorPlace['kind']): Advice => {
     // `--set clients=4` has been taken for `network.clients`, since the scenario's workload has no such option.
     const ofWorkloads = place === 'flag' && path.length === 2 ? otherWorkloadSuggestions(path, data) : [];
-    if (ofWorkloads.length > 0) return adviceOf(ofWorkloads, place);
-    const examples = examplesFor(path, data).map((each) => printable(lineToPaste(each, place)));
+    if (ofWorkloads.length > 0)
+      return withLines(didYouMean(ofWorkloads), { unknown: { path, data, known: [] }, place });
+    const examples = examplesFor(path, data, meantValue(path, data)).map((each) => printable(lineToPaste(each, place)));
     return examples.length > 0 ? { hint: 'for example', examples } : {};
   };
   const value = valueAt(data, path);
@@ -109,6 +171,14 @@ function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string)
     hint: drawnTimeHint(path, value) ?? hint,
     advise,
   };
+}
+
+/** What a rejected value may stand for: a list if it is one of the list's items, or the operation `lget` if it is `read`. */
+function meantValue(path: KeyPath, data: unknown): unknown {
+  const value = valueAt(data, path);
+  if (isMap(value)) return [value];
+  if (path.at(-1) !== 'operations' || typeof value !== 'string') return undefined;
+  return keyByOtherName({ path: [value], data: {}, known: ['put', 'lget'] });
 }
 
 /** What a fault's `target` may be; undefined for any other path. */

@@ -15,11 +15,11 @@ test.for([
   ['balancer: pick_leader', 'client.balancer'],
   ['client.balancer: pick-leader', 'client.balancer'],
   ['duration: 60s', 'stop.after'],
-  ['faults: [{ at: 1s, action: pause, target: m1, duration: 1s }]', 'faults[0].for'],
+  ['faults: [{ at: 1s, action: pause, target: m1, duration: 1s }]', 'for'],
   ['client: { valueSize: 1kB }', 'workload.value-size'],
 ])('the error for %s suggests %s', ([line, path]) => {
   const parsed = parseScenario(PLAIN + line, 'a.yaml');
-  expect(parsed.ok || parsed.errors.map(({ hint }) => hint)).toContain(`did you mean ${path}?`);
+  expect(parsed.ok || parsed.errors.map(({ hint }) => hint).join('\n')).toContain(`did you mean ${path}?`);
 });
 
 test('the error for a partial workload name suggests the full name', () => {

@@ -50,7 +50,7 @@ test('a suggestion uses the same syntax as the invalid input: file, axis or --va
 test.for([
   ['latency', 'extra'],
   ['delay', 'extra'],
-  ['duration', 'faults[0].for'],
+  ['duration', 'for'],
 ])('the error for the unknown fault option %s suggests %s', ([key, meant]) => {
   const text = `${PLAIN}faults: [{ at: 1s, action: slow-disk, target: m1, ${key}: 100ms }]`;
   expect(errorOf(text, 'a.yaml')).toContain(`did you mean ${meant}?`);

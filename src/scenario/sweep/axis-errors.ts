@@ -17,7 +17,7 @@ import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
 import { pathsSetBy } from './cases.js';
 import type { AxisCell } from './cells.js';
-import { axisOfFaults, axisOfWords, type MeantAxis } from './meant-axis.js';
+import { axisOfFaults, axisOfTranslations, axisOfWords, type MeantAxis } from './meant-axis.js';
 import type { Axis } from './values.js';
 
 /** Separates the axes that are well formed and do not overlap from the others, for which it returns errors. */
@@ -157,7 +157,7 @@ function axisError(
   const blamed = related ?? cell.find(causesItAlone) ?? cell[cell.length - 1]!;
   // An unknown key is wrong whatever its value.
   const place = related && problem.atKey ? blamed.axis.place : blamed.value.place;
-  const error = toError(problem, blamed.value.placeOfProblem?.(problem) ?? place);
+  const error = errorInSweep(problem, blamed.value.placeOfProblem?.(problem) ?? place);
 
   // If the axis's path is wrong, suggest the axis that was probably meant.
   if (related && problem.atKey && !related.axis.cases && formatPath(problem.path) === related.axis.path)
@@ -174,10 +174,19 @@ function axisError(
   return { ...error, message: `${error.message} (with ${values.join(', ')})` };
 }
 
+/** An axis has paths, as a flag does, so the hint for an unknown key does not say into which section its line goes. */
+function errorInSweep(problem: Problem, place: ScenarioError['place']): ScenarioError {
+  const error = toError(problem, place);
+  const hint = problem.atKey ? problem.advise?.('flag').hint : undefined;
+  return hint === undefined ? error : { ...error, hint };
+}
+
 /** The error for an axis with an unknown path. A suggested `--set PATH=FIRST_VALUE` is rewritten as an axis with all values. */
 function withAxisExamples(problem: Problem, { place, values }: Axis, data: unknown): ScenarioError {
-  const error = toError(problem, place);
+  const error = errorInSweep(problem, place);
   const texts = values.map(({ text }) => text);
+  const translated = axisOfTranslations(problem.path, texts, data);
+  if (translated !== undefined) return { ...withMeantAxis(error, translated), hint: error.hint! };
   const flagExamples = problem.advise?.('flag').examples ?? [];
   const examples = error.examples?.map((line, i) => {
     const [, path, value] = /^--set ([\w.-]+)=(.*)$/.exec(flagExamples[i] ?? '') ?? [];

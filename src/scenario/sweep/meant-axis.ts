@@ -7,9 +7,11 @@
 import type { OptionDeclaration, OptionType } from '../../engine/index.js';
 import { search } from '../../words/search.js';
 import { SHIPPED_CHOICES } from '../choices.js';
-import type { SettingExample } from '../examples.js';
-import { allOptions } from '../option-at.js';
-import { formatPath, valueAt } from '../path.js';
+import { readYamlValue } from '../document.js';
+import { type SettingExample, yamlLine } from '../examples.js';
+import { translationOf } from '../guessed-keys.js';
+import { allOptions, optionAt } from '../option-at.js';
+import { formatPath, type KeyPath, valueAt, withValueAt } from '../path.js';
 
 export interface MeantAxis {
   readonly path: string;
@@ -41,4 +43,17 @@ function wordFor(text: string, type: OptionType): string | undefined {
   const { help = '' } = type as Partial<OptionDeclaration>;
   const explained = [...help.matchAll(/([^()]+)\((\w+)\)/g)].map((match) => ({ name: match[2]!, help: match[1]! }));
   return search(text, explained, (each) => each).find(({ name }) => type.words.includes(name))?.name;
+}
+
+/** For a key that no setting corresponds to, such as `readRatio`: the setting that has its effect, with each value converted. */
+export function axisOfTranslations(path: KeyPath, texts: readonly string[], data: unknown): MeantAxis | undefined {
+  const option = optionAt(data, path, SHIPPED_CHOICES);
+  const settings = texts.flatMap((text) => {
+    const read = readYamlValue(text, path);
+    const changed = 'value' in read ? withValueAt(data, path, read.value) : read;
+    if (!('data' in changed) || !('known' in option)) return [];
+    return translationOf({ path, data: changed.data, known: option.known })?.examples ?? [];
+  });
+  if (settings.length !== texts.length) return undefined;
+  return { path: formatPath(settings[0]!.path), values: settings.map(({ value }) => yamlLine(value)) };
 }
