@@ -172,6 +172,11 @@ West US 3,40,58,50,20,`;
     expect(warnings).toEqual([expect.stringContaining('left out East-US, West-US of rtt.csv')]);
   });
 
+  test('the header may be in capitals', () => {
+    const table = REGIONS.replace(/^.*/, (header) => header.toUpperCase());
+    expect(importTable(table, ['east-us-2', 'central-us', 'west-us-3']).rttsMs).toEqual(RTTS);
+  });
+
   test('a member does not get a row whose name extends its own', () => {
     expect(importTable(`m1-old,m2,99${pairs('')}`).rttsMs).toEqual(RTTS);
   });
