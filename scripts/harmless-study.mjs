@@ -14,12 +14,12 @@
 
 import { parseArgs } from 'node:util';
 import { max, mean, rollups, sum } from 'd3-array';
+import { runInvestigation, withFaults } from '../dist/analysis/judging/experiments/experiment-runner.js';
+import { investigate } from '../dist/analysis/judging/experiments/findings.js';
 import { verdictOf } from '../dist/explain/verdict/verdict.js';
 import { parseScenario } from '../dist/library.js';
 import { EtcdClient } from '../dist/model/client/index.js';
 import { Observations } from '../dist/model/observations.js';
-import { runInvestigation, withFaults } from '../dist/run/judging/experiments/experiment-runner.js';
-import { investigate } from '../dist/run/judging/experiments/findings.js';
 import { RequestTracker } from '../dist/run/measuring/request-tracker.js';
 import { runScenario } from '../dist/run/run.js';
 import { importTypeScript } from './import-typescript.mjs';

@@ -4,7 +4,7 @@ import { printStderr } from './output.js';
 
 /** Lets a command use the results of earlier runs, unless it gets `--no-cache`, and say at its end how many it found. */
 export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
-  const load = () => import('../run/cache/cache.js');
+  const load = () => import('../host/cache/cache.js');
   command
     .option('--no-cache', 'recomputes every run and does not cache the results; default: reuses cached runs')
     .hook('preAction', async () => {

@@ -2,18 +2,18 @@
  * Implements `--failure-rate`: estimates the minutes per year without writes, from how often members and zones fail.
  *
  * A *drill* runs the scenario with one standard failure, and its *impact* says how long writes stopped. A *variant* is a plug-in
- * that changes Raft, possibly its quorums. run/drills/downtime.ts does the calculation; this file checks its input and words its
+ * that changes Raft, possibly its quorums. analysis/drills/downtime.ts does the calculation; this file checks its input and words its
  * result.
  */
 
+import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../analysis/drills/downtime.js';
+import type { Drill } from '../analysis/drills/index.js';
 import type { ReportOfCommand } from '../explain/report/document.js';
 import type { ReportSection } from '../explain/report/section.js';
+import { inspectQuorums } from '../host/jobs/majority-quorums.js';
+import type { DrillOutput } from '../host/jobs/study.js';
 import { toJson } from '../report/json.js';
 import { significantDigitsText } from '../report/numbers.js';
-import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../run/drills/downtime.js';
-import type { Drill } from '../run/drills/index.js';
-import { inspectQuorums } from '../run/plug-ins/majority-quorums.js';
-import type { DrillOutput } from '../run/study/study.js';
 import { spanText } from '../words/duration.js';
 import { listed } from '../words/list.js';
 import { UsageError } from './failure.js';

@@ -3,9 +3,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Drill, type PreparedScenario, planDrill } from '../run/drills/index.js';
-import { type CellValues, drillNameOf } from '../run/judging/assertions.js';
-import type { CaseRuns, DrillRow } from '../run/study/study.js';
+import { type Drill, type PreparedScenario, planDrill } from '../analysis/drills/index.js';
+import { type CellValues, drillNameOf } from '../analysis/judging/assertions.js';
+import type { CaseRuns, DrillRow } from '../host/jobs/study.js';
 import type { RepeatableRun, Scope } from './assertions.js';
 import { addRepetition, repeatRun } from './failed-run.js';
 import { jobOf, type ScenarioSource, type ValidScenario } from './scenario-file.js';

@@ -2,8 +2,8 @@
  * Gives a run that has failed the command that repeats it. repeat-command.ts builds the command, and is loaded only after a failure.
  */
 
-import { failedJobOf } from '../run/jobs/job.js';
-import type { CollectingJob } from '../run/jobs/worker.js';
+import { failedJobOf } from '../host/jobs/job.js';
+import type { CollectingJob } from '../host/jobs/worker.js';
 import type { Repetition, RunToRepeat } from './repeat-command.js';
 
 export async function repeatRun(run: RunToRepeat): Promise<Repetition> {

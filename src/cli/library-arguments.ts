@@ -5,7 +5,7 @@
  */
 
 import { nearest } from '../engine/index.js';
-import { describe } from '../run/plug-ins/arguments.js';
+import { describe } from '../host/plug-ins/arguments.js';
 import { InvalidScenario, type ScenarioError } from '../scenario/index.js';
 import { isShippedScenario } from './scenario-file.js';
 

@@ -4,7 +4,7 @@
  */
 
 import { basename } from 'node:path';
-import { assertionTextsIn } from '../run/judging/cell-assertions.js';
+import { assertionTextsIn } from '../analysis/judging/cell-assertions.js';
 import { valueAt } from '../scenario/path.js';
 import { plugInFilesInAxes } from '../scenario/sweep/plug-in-files.js';
 import { warnOnce } from './library-arguments.js';

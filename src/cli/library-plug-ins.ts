@@ -8,8 +8,8 @@
  */
 
 import { resolve } from 'node:path';
-import { describePlugIns } from '../run/index.js';
-import type { SweepOptions } from '../run/sweep/sweep.js';
+import { describePlugIns } from '../host/jobs/describe.js';
+import type { SweepOptions } from '../host/jobs/sweep.js';
 import { namedFiles, type Setting } from '../scenario/index.js';
 import { FILE_IN_VALUE } from './scenario-plug-ins.js';
 

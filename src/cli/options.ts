@@ -4,7 +4,7 @@
  */
 
 import { Option } from '@commander-js/extra-typings';
-import { type Precision, readPrecision } from '../run/sweep/precision.js';
+import { type Precision, readPrecision } from '../analysis/sweep/precision.js';
 import { requestedBy } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
 import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.js';

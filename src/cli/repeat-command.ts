@@ -15,9 +15,9 @@
 import { statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { CellValues } from '../analysis/judging/assertions.js';
+import type { PlugInDescription } from '../host/plug-ins/index.js';
 import { cleanText } from '../report/clean-text.js';
-import type { PlugInDescription } from '../run/index.js';
-import type { CellValues } from '../run/judging/assertions.js';
 import { readYamlValue } from '../scenario/document.js';
 import { type Choices, parseScenario, type Setting } from '../scenario/index.js';
 import { parsePath, startsWith } from '../scenario/path.js';

@@ -1,6 +1,6 @@
-import { type ExecutorOptions, withExecutor } from '../run/jobs/executor.js';
-import type { JobKind } from '../run/jobs/job.js';
-import { Study } from '../run/study/study.js';
+import { type ExecutorOptions, withExecutor } from '../host/jobs/executor.js';
+import type { JobKind } from '../host/jobs/job.js';
+import { Study } from '../host/jobs/study.js';
 import { type ProgressBar, withProgress } from './progress.js';
 
 interface Options {

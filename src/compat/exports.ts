@@ -1,9 +1,33 @@
 /* Names that only programs of earlier releases use. They keep working: see docs/reference/compatibility.md. */
 
+export type { /** @deprecated */ CellResult } from '../analysis/judging/cell.js';
+export {
+  /** @deprecated */ type Comparison,
+  /** @deprecated */ leastValues,
+  /** @deprecated */ pairedDifferences,
+} from '../analysis/sweep/paired-differences.js';
 // Up to 0.3.0, this named what an invariant gets, which has since come to include messages.
 export type {
   /** @deprecated Use `InvariantEvent`. */ InvariantEvent as MemberEvent,
 } from '../checking/invariants/invariant.js';
+export {
+  /** @deprecated */ BadTrace,
+  /** @deprecated */ readTrace,
+  /** @deprecated */ withTrace,
+} from '../host/files/trace-file.js';
+export { /** @deprecated */ describePlugIns } from '../host/jobs/describe.js';
+export {
+  /** @deprecated */ choicesWith,
+  /** @deprecated */ description,
+  /** @deprecated */ loadPlugIns,
+  /** @deprecated */ type PlugInDescription,
+  /** @deprecated */ type PlugInKind,
+  /** @deprecated */ PlugInUse,
+  /** @deprecated */ Watchdog as Pulse,
+} from '../host/plug-ins/index.js';
+export {
+  /** @deprecated */ PATIENCE_MS,
+} from '../host/plug-ins/supervise.js';
 export type {
   /** @deprecated */ BalancerConfig,
   /** @deprecated */ ClientConfig,
@@ -11,29 +35,11 @@ export type {
 export type {
   /** @deprecated */ FaultConfig,
 } from '../model/faults/index.js';
-export {
-  /** @deprecated */ BadTrace,
-  /** @deprecated */ type CellResult,
-  /** @deprecated */ choicesWith,
-  /** @deprecated */ describePlugIns,
-  /** @deprecated */ description,
-  /** @deprecated */ loadPlugIns,
-  /** @deprecated */ numbered,
-  /** @deprecated */ type PlugInDescription,
-  /** @deprecated */ type PlugInKind,
-  /** @deprecated */ PlugInUse,
-  /** @deprecated */ readTrace,
-  /** @deprecated */ UntraceableError,
-  /** @deprecated */ Watchdog as Pulse,
-  /** @deprecated */ withTrace,
-} from '../run/index.js';
+export { /** @deprecated */ numbered, /** @deprecated */ UntraceableError } from '../run/index.js';
 export {
   /** @deprecated */ type MetricDescription,
   /** @deprecated */ memberMetrics,
 } from '../run/measuring/member-metrics.js';
-export {
-  /** @deprecated */ PATIENCE_MS,
-} from '../run/plug-ins/supervise.js';
 export type {
   /** @deprecated */ BarFigureSpec,
   /** @deprecated */ DifferenceRow,
@@ -43,11 +49,6 @@ export type {
   /** @deprecated */ ReproduceRow,
   /** @deprecated */ SuiteResult,
 } from '../run/result.js';
-export {
-  /** @deprecated */ type Comparison,
-  /** @deprecated */ leastValues,
-  /** @deprecated */ pairedDifferences,
-} from '../run/sweep/paired-differences.js';
 export {
   /** @deprecated */ formatScenarioError,
   /** @deprecated */ type ResolvedScenario,

@@ -3,7 +3,7 @@
  * identifies the sweep, each line with an `index` is a completed run, and a line with `finished` marks the end.
  */
 
-import type { CellResult } from '../run/index.js';
+import type { CellResult } from '../analysis/judging/cell.js';
 import type { SweepIdentity } from '../tools/sweep/identity.js';
 
 type Line = Readonly<Record<string, unknown>>;

@@ -1,4 +1,4 @@
-import { onlyExport, type PlugIn, type PlugInDescription, recognise } from '../run/plug-ins/plug-in.js';
+import { onlyExport, type PlugIn, type PlugInDescription, recognise } from '../host/plug-ins/plug-in.js';
 
 /** A plug-in that is embedded in a report. */
 export interface EmbeddedPlugIn {

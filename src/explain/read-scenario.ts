@@ -1,6 +1,6 @@
 /* Parses scenarios in the playground. `Choices` lists what a scenario may name, such as balancers, workloads and faults. */
 
-import { choicesWith, type PlugInDescription } from '../run/plug-ins/plug-in.js';
+import { choicesWith, type PlugInDescription } from '../host/plug-ins/plug-in.js';
 import { type Choices, SHIPPED_CHOICES } from '../scenario/choices.js';
 import { type Parsed, type ParseOptions, parseScenario } from '../scenario/parse.js';
 

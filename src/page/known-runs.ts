@@ -5,7 +5,7 @@
  */
 import { LRUCache } from 'lru-cache';
 import { type NamedOptions, optionValues, type WrittenOptions } from '../engine/index.js';
-import { NO_SUMMARY } from '../run/judging/experiments/summary.js';
+import { NO_SUMMARY } from '../run/summary/summary.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
 import type { RunReply } from './simulate.js';
 

@@ -1,5 +1,5 @@
 /*
- * Loads the built-in forecast models in the browser. The build substitutes this file for `src/run/forecast/models.ts`,
+ * Loads the built-in forecast models in the browser. The build substitutes this file for `src/host/files/models.ts`,
  * which reads the same models from disk.
  */
 import type { Classifier } from '../model/forecast/classifier.js';

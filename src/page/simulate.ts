@@ -4,19 +4,19 @@
  * `replay` repeats a *schedule*, a random test case of `etcdsim check`.
  */
 
+import { runInvestigation, withFaults } from '../analysis/judging/experiments/experiment-runner.js';
+import { type Findings, investigate } from '../analysis/judging/experiments/findings.js';
 import { readScenario } from '../explain/read-scenario.js';
+import type { PlugIn } from '../host/plug-ins/plug-in.js';
+import { PlugInUse } from '../host/plug-ins/use.js';
 import { readModel } from '../model/forecast/read-model.js';
 import { Observations } from '../model/observations.js';
-import { runInvestigation, withFaults } from '../run/judging/experiments/experiment-runner.js';
-import { type Findings, investigate } from '../run/judging/experiments/findings.js';
-import { NO_SUMMARY, type RunSummary } from '../run/judging/experiments/summary.js';
-import type { PlugIn } from '../run/plug-ins/plug-in.js';
-import { PlugInUse } from '../run/plug-ins/use.js';
 import { Recorder } from '../run/recording/recorder.js';
 import type { Recording } from '../run/recording/recording.js';
 import type { RunResult } from '../run/result.js';
 import { type RunOptions, runScenario } from '../run/run.js';
 import type { StartConditions } from '../run/start-conditions.js';
+import { NO_SUMMARY, type RunSummary } from '../run/summary/summary.js';
 import { traceRecords, withRecording } from '../run/trace-records.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';

@@ -1,7 +1,7 @@
 /* The entry point of the Web Worker that runs the page's simulations. It posts one reply for each job. */
 import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-module.js';
 import { registerPlugIns } from '../explain/read-scenario.js';
-import { description, type PlugIn } from '../run/plug-ins/plug-in.js';
+import { description, type PlugIn } from '../host/plug-ins/plug-in.js';
 import {
   type ExperimentsJob,
   type ExperimentsReply,

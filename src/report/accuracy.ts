@@ -5,7 +5,7 @@
  * under which it was measured. The relative error is |simulated / measured - 1|.
  */
 import type { ReproduceRow, Role } from '../run/result.js';
-import { quantile } from '../run/sweep/statistics.js';
+import { quantile } from '../run/statistics/statistics.js';
 import { shortNames } from './cells.js';
 
 /** The role of a row says how strong its evidence is; the strongest comes first. */

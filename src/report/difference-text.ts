@@ -5,11 +5,10 @@
  * combination of the other varied settings. Each row compares one value with the baseline, in one metric and one cell.
  */
 
+import { outcomeOf } from '../analysis/judging/comparison.js';
+import { isSignificant, withoutMisleadingInterval } from '../analysis/statistics/many-comparisons.js';
 import { groupBy } from '../engine/index.js';
-import { outcomeOf } from '../run/judging/comparison.js';
 import type { DifferenceRow } from '../run/result.js';
-import { isSignificant } from '../run/sweep/many-comparisons.js';
-import { withoutMisleadingInterval } from '../run/sweep/statistics.js';
 import { sentences } from '../words/list.js';
 import type { AxisValues } from './axis-columns.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';

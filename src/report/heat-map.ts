@@ -1,7 +1,7 @@
 /* Heat maps of a metric over two settings, with one tile per combination. All maps of a figure share one colour scale. */
 
 import { extent, range } from 'd3-array';
-import type { Estimate } from '../run/measuring/bounds.js';
+import type { Estimate } from '../analysis/statistics/estimate.js';
 import { type Scale, scaleOf, TICK_FONT, tileAxis } from './axis.js';
 import type { Chart, LegendKey, Plot } from './chart.js';
 import { COLORS } from './colors.js';

@@ -3,9 +3,10 @@
  * several times, numbered by `replication`. `lower_bound` marks a value that the run could only bound from below, such as an
  * unfinished duration, and `not_injected` a run in which a planned fault did not happen.
  */
+
+import type { CellResult } from '../analysis/judging/cell.js';
 import { groupBy } from '../engine/index.js';
 import { missedFaultsOf, valueIn } from '../run/measuring/bounds.js';
-import type { CellResult } from '../run/sweep/cell.js';
 import type { AxisColumn } from './axis-columns.js';
 import type { Column, ColumnValue, Table } from './columns.js';
 

@@ -1,7 +1,7 @@
 /*
  * Resolves a scenario's balancer, fault or workload to a built-in's declaration and option values, or to undefined if it is a plug-in.
  * Never look a built-in up by its name alone: a user's plug-in may have had that name first, and then *hides* the built-in
- * (run/plug-ins/reserved-names.ts).
+ * (host/plug-ins/reserved-names.ts).
  *
  * The scenario cannot hold the declaration itself. It is plain data, which is sent to threads and hashed for the cache.
  */

@@ -6,7 +6,7 @@
  */
 
 import { checkedProperties, isCheckedAt, type Properties, stableLeaderProperties } from '../checking/properties.js';
-import type { PlugInDescription } from '../run/plug-ins/index.js';
+import type { PlugInDescription } from '../host/plug-ins/index.js';
 import { countedInDigits } from '../words/number.js';
 import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';

@@ -18,11 +18,11 @@ import {
 import type { Mutant } from '../checking/mutants/index.js';
 import { hasOwnQuorums, invariantsFor, isCheckedAt, mustStepDown } from '../checking/properties.js';
 import { StepDownRule } from '../checking/step-down.js';
+import type { PlugInUse } from '../host/plug-ins/index.js';
 import type { MemberOverrides } from '../model/etcd/index.js';
 import type { DecisionName } from '../model/etcd/variant.js';
 import type { Observations } from '../model/observations.js';
 import { isThrownInRaft } from '../model/raft/raw-node.js';
-import type { PlugInUse } from '../run/plug-ins/index.js';
 import type { CallLog } from './core/comparison/call-log.js';
 import type { FeatureName } from './core/features.js';
 import type { StartRaftNode } from './core/raft-node.js';

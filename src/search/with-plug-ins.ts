@@ -1,6 +1,6 @@
 /* Gives each run of `etcdsim check` freshly loaded plug-ins, so that no state leaks from one run to the next. */
 
-import { PlugInCode, PlugInUse, type Watchdog } from '../run/plug-ins/index.js';
+import { PlugInCode, PlugInUse, type Watchdog } from '../host/plug-ins/index.js';
 import type { CheckRunOptions } from './subject.js';
 
 /** Calls `run` with plug-ins that no other run has used. */

@@ -1,10 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { sweepSizeWarning } from '../../src/analysis/sweep/plan.js';
+import { plannedRuns } from '../../src/analysis/sweep/planned-runs.js';
+import { readPrecision } from '../../src/analysis/sweep/precision.js';
 import { runSweep } from '../../src/library.js';
-import { readPrecision } from '../../src/run/index.js';
-import { sweepSizeWarning } from '../../src/run/sweep/plan.js';
-import { plannedRuns } from '../../src/run/sweep/planned-runs.js';
 import { emptyFolder, invoke } from './invoke.js';
 
 const SMALL = 'name: a\nworkload: { kind: sequential, operations: put, count: 1 }\n';

@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { drills } from '../../src/analysis/drills/drills.js';
 import { EXIT } from '../../src/cli/failure.js';
 import { type Stream, Streams } from '../../src/engine/index.js';
 import { CONTENT_ID } from '../../src/explain/report/content.js';
-import { drills } from '../../src/run/drills/drills.js';
 import { GOALS } from '../../src/tools/advise/advice.js';
 import { SEEDS } from '../seeds.js';
 import { contentOf, emptyFolder, invoke } from './invoke.js';

@@ -3,10 +3,10 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
+import type { CellResult } from '../../src/analysis/judging/cell.js';
 import { runsToJudge } from '../../src/cli/drill-assertions.js';
 import { loadScenario, readScenario } from '../../src/cli/scenario-file.js';
-import type { CellResult } from '../../src/run/index.js';
-import type { CaseRuns } from '../../src/run/study/study.js';
+import type { CaseRuns } from '../../src/host/jobs/study.js';
 import { SEEDS, Sometimes } from '../seeds.js';
 import { emptyFolder, inFolder, inShell, invoke, type Outcome, typed } from './invoke.js';
 

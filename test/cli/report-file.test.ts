@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { embeddedPlugIns } from '../../src/cli/report-file.js';
-import type { PlugInDescription } from '../../src/run/index.js';
+import type { PlugInDescription } from '../../src/host/plug-ins/index.js';
 import { emptyFolder } from './invoke.js';
 
 /** Whether a report can embed a plug-in that imports this name from etcdsim. */

@@ -11,7 +11,7 @@ import { changedHeadline, headlineOf } from '../../scripts/comparing/headlines.m
 import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.mjs';
 // @ts-expect-error: a script without types
 import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.mjs';
-import { compareCells } from '../../src/run/judging/comparison.js';
+import { compareCells } from '../../src/analysis/judging/comparison.js';
 import { diagnose } from '../../src/tools/import/explain/diagnosis.js';
 import { findingsIn, importCluster } from '../../src/tools/import/imported.js';
 import { readFiles } from '../../src/tools/import/sources/files.js';

@@ -9,13 +9,13 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import type { Assertion } from '../../src/analysis/judging/assertions.js';
+import { failedRuns } from '../../src/analysis/judging/judgement.js';
+import { meaningOf } from '../../src/analysis/judging/metric-meaning.js';
 import { outcomeLines } from '../../src/cli/assertion-text.js';
 import { checkAssertions } from '../../src/cli/assertions.js';
 import { parseScenario, runScenario } from '../../src/index.js';
 import { workloads } from '../../src/model/workload/index.js';
-import type { Assertion } from '../../src/run/judging/assertions.js';
-import { failedRuns } from '../../src/run/judging/judgement.js';
-import { meaningOf } from '../../src/run/judging/metric-meaning.js';
 import { isOfFamily } from '../../src/run/measuring/metric-key.js';
 import { declarationOf } from '../../src/run/measuring/metrics.js';
 import type { RunResult } from '../../src/run/result.js';

@@ -1,7 +1,7 @@
 // @module-tag long
 import fc, { type Arbitrary } from 'fast-check';
 import { expect } from 'vitest';
-import { drills } from '../../src/run/drills/drills.js';
+import { drills } from '../../src/analysis/drills/drills.js';
 import { property } from './property.js';
 import { scenarios, type WrittenScenario } from './scenarios.js';
 

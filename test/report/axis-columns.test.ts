@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { plannedRuns } from '../../src/analysis/sweep/planned-runs.js';
 import { axisColumns } from '../../src/report/axis-columns.js';
 import type { Column } from '../../src/report/columns.js';
-import { plannedRuns } from '../../src/run/sweep/planned-runs.js';
 import { parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
 
 type Axes = Readonly<Record<string, string>>;

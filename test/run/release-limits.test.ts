@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { RESOURCES, stepsOf } from '../../src/analysis/resources.js';
 import { ETCD_ERRORS } from '../../src/model/api/index.js';
 import { limitWarnings } from '../../src/run/release-limits.js';
-import { RESOURCES, stepsOf } from '../../src/run/resources.js';
 import { resolved } from './scenarios.js';
 
 function clusterOf(cluster: object, kind = 'idle') {

@@ -3,9 +3,9 @@
  * test/properties/timer-phase.test.ts checks the means.
  */
 import { describe, expect, test } from 'vitest';
-import { keyOf } from '../../src/run/cache/key.js';
+import { withFaults } from '../../src/analysis/judging/experiments/experiment-runner.js';
+import { keyOf } from '../../src/host/cache/key.js';
 import { runScenario } from '../../src/run/index.js';
-import { withFaults } from '../../src/run/judging/experiments/experiment-runner.js';
 import type { ResolvedScenario } from '../../src/scenario/index.js';
 import { OPTIONS, resolved } from './scenarios.js';
 

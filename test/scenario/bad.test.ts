@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { modelProblem } from '../../src/run/forecast/models.js';
-import { recordingProblem } from '../../src/run/trace-file.js';
+import { modelProblem } from '../../src/host/files/models.js';
+import { recordingProblem } from '../../src/host/files/trace-file.js';
 import { formatScenarioError, parseScenario } from '../../src/scenario/index.js';
 import { BAD_FILES, BAD_FOLDER } from './bad-files.js';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { recordingProblem } from '../../src/run/trace-file.js';
+import { recordingProblem } from '../../src/host/files/trace-file.js';
 import { parseScenario, type Setting } from '../../src/scenario/index.js';
 import { emptyFolder } from '../cli/invoke.js';
 import { IS_POSIX } from '../platform.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { withFaults } from '../../src/analysis/judging/experiments/experiment-runner.js';
 import { Observations, parseScenario, runScenario, type Settings } from '../../src/index.js';
-import { withFaults } from '../../src/run/judging/experiments/experiment-runner.js';
 import { notInjectedIn } from '../../src/run/measuring/not-injected.js';
 import { withDrawnTimes } from '../../src/scenario/fault-times.js';
 

@@ -1,10 +1,10 @@
 /* The spellings of quantities, in each place that reads them. */
 
 import { assert, expect, test } from 'vitest';
+import { readAssertion } from '../../src/analysis/judging/assertions.js';
 import { quantityPattern, readValue } from '../../src/engine/index.js';
 import { type QuantityKind, UNIT_SIZES } from '../../src/engine/options/unit-names.js';
 import { typedValue } from '../../src/explain/sentence/number-control.js';
-import { readAssertion } from '../../src/run/judging/assertions.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { SearchRange } from '../../src/tools/limit/range.js';
 import { invoke } from '../cli/invoke.js';

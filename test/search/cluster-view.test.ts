@@ -3,9 +3,9 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { ClusterView } from '../../src/checking/invariants/cluster-view.js';
 import type { Invariant, InvariantEvent } from '../../src/checking/invariants/invariant.js';
 import { Stream } from '../../src/engine/index.js';
+import { PlugInUse, recognise } from '../../src/host/plug-ins/index.js';
 import { Member } from '../../src/model/etcd/member.js';
 import type { MemoryStorage } from '../../src/model/raft/memory-storage.js';
-import { PlugInUse, recognise } from '../../src/run/index.js';
 import { CoreNode } from '../../src/search/core/node.js';
 import { drawPlan, runPlan } from '../../src/search/run-plan.js';
 

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { withDecisions } from '../../src/checking/mutants/mutant.js';
 import { Stream } from '../../src/engine/index.js';
+import { PlugInUse, recognise } from '../../src/host/plug-ins/index.js';
 import { checkSafety, checkSchedule, type Variant, type VariantMember, variant } from '../../src/index.js';
-import { PlugInUse, recognise } from '../../src/run/index.js';
 import { EDITION } from '../../src/search/edition.js';
 import { drawSchedule } from '../../src/search/members/random-schedule.js';
 import { runSchedule } from '../../src/search/members/run.js';

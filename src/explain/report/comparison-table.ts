@@ -10,9 +10,9 @@
  * round robin). The *factor* is the ratio of their means. A difference is *material* if it is large enough for users to notice.
  */
 
+import type { AxisComparison } from '../../analysis/judging/comparison.js';
 import { differenceField, factorOf, hidesDifference, resultText } from '../../report/comparison-words.js';
 import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
-import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { Ratio } from '../../run/result.js';
 import { countText } from '../../words/number.js';
 import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js';

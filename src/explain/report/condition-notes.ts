@@ -9,9 +9,9 @@
  */
 
 import { extent, least } from 'd3-array';
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { groupBy } from '../../engine/index.js';
 import type { FirstElection } from '../../run/start-conditions.js';
-import type { CellResult } from '../../run/sweep/cell.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { describeCells, type WordedAxis } from './axis-words.js';

@@ -1,8 +1,8 @@
 /* The data that is embedded in an HTML report, from which the playground (etcdsim's browser app) opens the report's runs. */
 
-import type { Findings } from '../../run/judging/experiments/findings.js';
-import type { RunSummary } from '../../run/judging/experiments/summary.js';
+import type { Findings } from '../../analysis/judging/experiments/findings.js';
 import type { RunResult } from '../../run/result.js';
+import type { RunSummary } from '../../run/summary/summary.js';
 import type { Setting } from '../../scenario/settings.js';
 import type { Counterexample } from '../../search/counterexample.js';
 import type { EmbeddedPlugIn } from '../plug-in-module.js';

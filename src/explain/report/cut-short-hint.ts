@@ -1,9 +1,9 @@
 /*
  * The advice for a comparison that is *cut short*: one whose difference is mostly due to requests that were unanswered at the end
- * (run/judging/cut-short.ts). A longer run helps only if those requests are late. It does not help if they hang for good.
+ * (analysis/judging/cut-short.ts). A longer run helps only if those requests are late. It does not help if they hang for good.
  */
 
-import { isPodStart } from '../../run/judging/cut-short.js';
+import { isPodStart } from '../../analysis/judging/cut-short.js';
 import { demandOf } from '../../scenario/demand.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { sentences } from '../../words/list.js';

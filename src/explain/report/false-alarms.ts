@@ -4,7 +4,7 @@
  * follow false alarms can explain a slow cell.
  */
 
-import type { CellResult } from '../../run/sweep/cell.js';
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { counted } from '../../words/number.js';
 
 /**

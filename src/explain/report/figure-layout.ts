@@ -5,11 +5,11 @@
  * or bar per value), or the panels (one plot per value).
  */
 
+import { DELAY_AXIS, findAxis, optionError } from '../../analysis/sweep/baseline.js';
 import type { OwnLabels } from '../../report/figure.js';
 import { SERIES_COLORS } from '../../report/series-names.js';
 import { withMedian } from '../../run/measuring/metric-search.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
-import { DELAY_AXIS, findAxis, optionError } from '../../run/sweep/baseline.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { plainAxes, type WordedAxis } from './axis-words.js';
 import { longestNumericAxis } from './grid.js';

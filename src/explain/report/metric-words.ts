@@ -5,8 +5,8 @@
  * to `put_latency`, and `cpu_m1` to `cpu_*`.
  */
 
+import type { Assertion } from '../../analysis/judging/assertions.js';
 import { significantDigitsText } from '../../report/numbers.js';
-import type { Assertion } from '../../run/judging/assertions.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';

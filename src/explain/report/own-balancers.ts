@@ -5,7 +5,7 @@
  * An *axis* is a setting that the sweep varies. The *reference* is the value of an axis that its other values are compared with.
  */
 
-import { balancerAxisOf } from '../../run/sweep/baseline.js';
+import { balancerAxisOf } from '../../analysis/sweep/baseline.js';
 import { SHIPPED_CHOICES } from '../../scenario/choices.js';
 import { sentences } from '../../words/list.js';
 import { labelOf } from './axis-words.js';

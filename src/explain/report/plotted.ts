@@ -3,10 +3,10 @@
  * A *cell* is one combination of the values of the sweep's axes.
  */
 
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { STAR_NOTE } from '../../report/numbers.js';
 import { valuesOf } from '../../run/measuring/bounds.js';
 import { notInjectedIn, notInjectedText } from '../../run/measuring/not-injected.js';
-import type { CellResult } from '../../run/sweep/cell.js';
 import { countText } from '../../words/number.js';
 import { captionOf, delayQuantity, labelOf, type WordedAxis } from './axis-words.js';
 import { type FigureLayout, METRIC } from './figure-layout.js';

@@ -3,11 +3,11 @@
  * having the baseline value, such as round robin, on one axis. For a metric of speed, the ratio is the speed-up.
  */
 
+import { meaningIn } from '../../analysis/judging/metric-meaning.js';
+import { compareRuns } from '../../analysis/judging/paired-runs.js';
+import type { SweepBaseline } from '../../analysis/sweep/baseline.js';
 import type { PaperFigure } from '../../report/figure.js';
-import { meaningIn } from '../../run/judging/metric-meaning.js';
 import type { Ratio } from '../../run/result.js';
-import type { SweepBaseline } from '../../run/sweep/baseline.js';
-import { compareRuns } from '../../run/sweep/paired-runs.js';
 import { sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { settingOf } from './axis-words.js';

@@ -1,6 +1,6 @@
 /*
  * Ranks the settings of a sweep with `--samples` by how closely the headline metric follows each. The summary, the table below it and
- * the x axis of the scatter plot all come from this ranking. run/sweep/partial-correlation.ts has the measure.
+ * the x axis of the scatter plot all come from this ranking. analysis/statistics/partial-correlation.ts has the measure.
  *
  * A setting without numbers, such as the balancer, is ranked by the value that differs most from its other values.
  *
@@ -14,8 +14,8 @@
  */
 
 import { greatest } from 'd3-array';
+import { partialRankCorrelation } from '../../analysis/statistics/partial-correlation.js';
 import { comparableAxes } from '../../report/sweep-focus.js';
-import { partialRankCorrelation } from '../../run/sweep/partial-correlation.js';
 import { listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import { labelOf, type WordedAxis } from './axis-words.js';

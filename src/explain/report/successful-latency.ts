@@ -7,10 +7,10 @@
  */
 
 import { mean } from 'd3-array';
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { groupBy } from '../../engine/index.js';
 import { meansText, meanText } from '../../report/numbers.js';
 import type { MetricValue } from '../../run/result.js';
-import type { CellResult } from '../../run/sweep/cell.js';
 import { metricPhrase, metricTitle } from './metric-words.js';
 
 type Runs = readonly Pick<CellResult, 'cell' | 'metrics'>[];

@@ -6,10 +6,10 @@
  * over all cells.
  */
 
+import { failedRuns } from '../../analysis/judging/judgement.js';
 import type { Labelled, PaperFigure } from '../../report/figure.js';
 import { meansText } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
-import { failedRuns } from '../../run/judging/judgement.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { breakdownFigure, isStacked } from './breakdown-figure.js';
 import { type ComparisonTable, comparisonTable, differencesTable } from './comparison-table.js';

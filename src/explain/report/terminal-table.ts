@@ -13,11 +13,11 @@
  */
 
 import { max } from 'd3-array';
+import type { AxisComparison } from '../../analysis/judging/comparison.js';
+import type { Estimate } from '../../analysis/statistics/estimate.js';
 import { groupBy } from '../../engine/index.js';
 import { factorOf, hidesDifference, isNotable, resultText } from '../../report/comparison-words.js';
 import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
-import type { AxisComparison } from '../../run/judging/comparison.js';
-import type { Estimate } from '../../run/measuring/bounds.js';
 import { countText } from '../../words/number.js';
 import { captionOf, labelOf, settingOf } from './axis-words.js';
 import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH, resultFields } from './comparison-table.js';

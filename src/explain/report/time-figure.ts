@@ -5,13 +5,13 @@
  * A *cell* is one combination of the sweep's axis values. An asterisk marks a run in which a planned fault was not injected.
  */
 
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { groupBy } from '../../engine/index.js';
 import { spansWideRange } from '../../report/axis.js';
 import type { LinePanel, PanelFigureSpec } from '../../report/line-figure.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { pointsOf } from '../../run/measuring/outcomes.js';
-import type { CellResult } from '../../run/sweep/cell.js';
 import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { sentences } from '../../words/list.js';
 import { cdfRoles, type FigureLayout } from './figure-layout.js';

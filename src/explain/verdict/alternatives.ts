@@ -4,7 +4,7 @@
  * with the same random numbers, and shows the one that makes the largest difference.
  */
 
-import { compareValues } from '../../run/judging/comparison.js';
+import { compareValues } from '../../analysis/judging/comparison.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { durationText } from '../../words/duration.js';

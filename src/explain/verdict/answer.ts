@@ -1,4 +1,4 @@
-import type { RunSummary } from '../../run/judging/experiments/summary.js';
+import type { RunSummary } from '../../run/summary/summary.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 
 /** The summary of a run, in words. */

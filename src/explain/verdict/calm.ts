@@ -7,8 +7,8 @@
  */
 
 import { max, sum } from 'd3-array';
-import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
+import type { RunSummary } from '../../run/summary/summary.js';
 import { durationText } from '../../words/duration.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText, countWord, roughSize } from '../../words/number.js';

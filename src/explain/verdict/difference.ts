@@ -3,9 +3,9 @@
  * pair of runs, so it says what was observed. `significanceText` adds the test when the playground has made more pairs.
  */
 
+import { compareValues } from '../../analysis/judging/comparison.js';
+import { isCutShort } from '../../analysis/judging/cut-short.js';
 import { resultText } from '../../report/comparison-words.js';
-import { compareValues } from '../../run/judging/comparison.js';
-import { isCutShort } from '../../run/judging/cut-short.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { durationText } from '../../words/duration.js';

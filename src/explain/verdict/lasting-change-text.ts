@@ -1,6 +1,6 @@
 /* Describes a *lasting change*: after a fault, the mean latency settles at a different level than before. */
 
-import type { LastingChange } from '../../run/judging/lasting-change.js';
+import type { LastingChange } from '../../run/impact/lasting-change.js';
 import { durationText } from '../../words/duration.js';
 
 /** `The change is permanent: mean latency rises from 18 ms to 172 ms.` */

@@ -7,9 +7,9 @@
  */
 
 import { max } from 'd3-array';
+import type { Damage, DamageKind } from '../../analysis/judging/experiments/damage.js';
 import { ETCD_RELEASES, fullVersionOf, timesOutStreamReads } from '../../model/etcd/release.js';
 import type { FaultEffect } from '../../model/faults/index.js';
-import type { Damage, DamageKind } from '../../run/judging/experiments/damage.js';
 import { faultSpans } from '../../run/recording/fault-spans.js';
 import { durationText } from '../../words/duration.js';
 import type { SummarizedRun } from './answer.js';

@@ -8,7 +8,7 @@ import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { HostConfig } from '../../model/network/types.js';
 import { valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { median } from '../../run/sweep/statistics.js';
+import { median } from '../../run/statistics/statistics.js';
 
 /** Why requests of one kind usually take as long as they do. */
 export interface UsualSteps {

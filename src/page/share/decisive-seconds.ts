@@ -5,8 +5,8 @@
 import { greatest } from 'd3-array';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { NarratedEvent } from '../../explain/why/story.js';
-import { lengthOf } from '../../run/judging/experiments/summary.js';
 import { faultSpans } from '../../run/recording/fault-spans.js';
+import { lengthOf } from '../../run/summary/summary.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
 
 /** The excerpt of a run that best explains its result. */

@@ -6,15 +6,15 @@
  *   --vary delay=0ms..60ms,points=5 --vary balancer=round-robin,pick-leader --baseline balancer=round-robin --metrics total --replications 3
  */
 
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { withHarmTotals } from '../../analysis/judging/harm.js';
+import { BALANCER_AXIS, type SweepBaseline } from '../../analysis/sweep/baseline.js';
+import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.js';
+import { summaries } from '../../analysis/sweep/summaries.js';
 import { knownChoices, readScenario } from '../../explain/read-scenario.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { axisColumns } from '../../report/axis-columns.js';
 import { sweepCsv } from '../../report/csv.js';
-import { withHarmTotals } from '../../run/judging/harm.js';
-import { BALANCER_AXIS, type SweepBaseline } from '../../run/sweep/baseline.js';
-import type { CellResult } from '../../run/sweep/cell.js';
-import { type PlannedRun, plannedRuns } from '../../run/sweep/planned-runs.js';
-import { summaries } from '../../run/sweep/summaries.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { fullPath } from '../../scenario/find-path.js';
 import type { ResolvedScenario, ScenarioError, Setting } from '../../scenario/index.js';

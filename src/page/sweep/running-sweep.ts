@@ -2,9 +2,9 @@
 
 import { LRUCache } from 'lru-cache';
 import { ref, shallowRef } from 'vue';
-import { readableAssertions } from '../../run/judging/cell-assertions.js';
-import { withoutAssertedRefusals } from '../../run/judging/judgement.js';
-import type { CellResult } from '../../run/sweep/cell.js';
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { readableAssertions } from '../../analysis/judging/cell-assertions.js';
+import { withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
 import { SimulationThread } from '../simulation-thread.js';
 import { errorText, type SweepPlan } from './plan.js';
 

@@ -8,9 +8,9 @@
  * scenario has that distribution, since it would lack its `max`.
  */
 
+import { DELAY_AXIS } from '../../analysis/sweep/baseline.js';
 import type { OptionDeclaration, OptionType } from '../../engine/index.js';
 import { knownChoices } from '../../explain/read-scenario.js';
-import { DELAY_AXIS } from '../../run/sweep/baseline.js';
 import { checkData } from '../../scenario/checks.js';
 import { allOptions, type PlacedOption } from '../../scenario/option-at.js';
 import { formatPath, valueAt, withoutValueAt } from '../../scenario/path.js';

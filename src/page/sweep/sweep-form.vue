@@ -1,8 +1,8 @@
 <!-- The fields of the sweep's card. They edit the form in shown-sweep.ts. -->
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue';
+import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
 import { knownChoices } from '../../explain/read-scenario.js';
-import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
 import { MAX_FIELD, type SweepForm } from './form.js';
 import { offeredMetrics } from './metrics.js';
 import { isOfBalancer, MAX_POINTS, MAX_REPLICATIONS } from './plan.js';

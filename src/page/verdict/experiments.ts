@@ -4,7 +4,7 @@
  */
 import { LRUCache } from 'lru-cache';
 import { shallowRef, watch } from 'vue';
-import { BUDGET_EVENTS, type Findings } from '../../run/judging/experiments/findings.js';
+import { BUDGET_EVENTS, type Findings } from '../../analysis/judging/experiments/findings.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { keyOf } from '../known-runs.js';
 import { type PlayedRun, session } from '../session.js';

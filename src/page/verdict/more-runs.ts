@@ -7,6 +7,8 @@
  */
 
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
+import { compareValues, isUndecided } from '../../analysis/judging/comparison.js';
+import { isCutShort } from '../../analysis/judging/cut-short.js';
 import { applyEdits } from '../../explain/sentence/edit.js';
 import {
   type AlternativeComparison,
@@ -17,8 +19,6 @@ import {
 import { CUT_SHORT, significanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
-import { compareValues, isUndecided } from '../../run/judging/comparison.js';
-import { isCutShort } from '../../run/judging/cut-short.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import type { MetricValue, RunResult } from '../../run/result.js';
 import { counted } from '../../words/number.js';

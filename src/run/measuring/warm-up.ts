@@ -4,8 +4,8 @@
  */
 
 import type { ResolvedScenario } from '../../scenario/config.js';
-import { confidenceInterval, mean, studentT95 } from '../sweep/statistics.js';
-import { studentTTail } from '../sweep/student-t.js';
+import { confidenceInterval, mean, studentT95 } from '../statistics/statistics.js';
+import { studentTTail } from '../statistics/student-t.js';
 import { RequestTracker } from './request-tracker.js';
 
 export interface WarmUp {

@@ -1,6 +1,6 @@
 import type { Injection } from '../../model/faults/index.js';
 import type { Observation } from '../../model/observations.js';
-import type { SummaryMoment } from '../judging/experiments/summary.js';
+import type { SummaryMoment } from '../summary/summary.js';
 
 /** One injection of a fault, and how long it lasted. */
 export interface FaultSpan extends Injection {

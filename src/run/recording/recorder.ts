@@ -10,7 +10,7 @@
 import type { Outcome, RequestEvent } from '../../model/api/index.js';
 import type { DiskEvent, MessageEvent, RoleEvent, StepEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
-import { requestKindOf } from '../judging/experiments/summarizer.js';
+import { requestKindOf } from '../summary/summarizer.js';
 import {
   DISK_COLUMNS,
   type DiskColumn,

@@ -1,5 +1,5 @@
 /*
- * Combines the values of a sweep's axes into cells. read-sweep.ts uses it to check the cells, and run/sweep/planned-runs.ts to run them.
+ * Combines the values of a sweep's axes into cells. read-sweep.ts uses it to check the cells, and analysis/sweep/planned-runs.ts to run them.
  *
  * An *axis* is a setting that the sweep varies, and a *cell* has one value of each axis. Axes with listed values combine freely.
  * *Sampled* axes do not: their values are drawn together, and sample i consists of the i-th value of each sampled axis.

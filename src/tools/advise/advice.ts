@@ -7,8 +7,8 @@
  * client.
  */
 
+import type { Outcome } from '../../analysis/judging/comparison.js';
 import type { Interval } from '../../run/index.js';
-import type { Outcome } from '../../run/judging/comparison.js';
 import type { Diagnosis } from './diagnose.js';
 import type { Rollout } from './rollout.js';
 import type { RoutingRow } from './routing.js';

@@ -6,9 +6,9 @@
  * the longest stalls that the cluster is known to have. A *rollout* is the simulated procedure that applies a change.
  */
 
+import { timeoutsChange } from '../../analysis/resources.js';
 import { confidenceInterval, mean } from '../../run/index.js';
 import { limitWarnings } from '../../run/release-limits.js';
-import { timeoutsChange } from '../../run/resources.js';
 import { changed, type Document, pathsWithKey } from '../../scenario/change.js';
 import { type Choices, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { differingTimeoutsText, votersOf } from '../../scenario/voters.js';

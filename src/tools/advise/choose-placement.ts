@@ -7,8 +7,8 @@
  * parsed YAML, and `Checked` is a validated document with the scenario that it resolves to.
  */
 
+import { selectLowest } from '../../analysis/sweep/selection.js';
 import { mean } from '../../run/index.js';
-import { selectLowest } from '../../run/sweep/selection.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { votersOf } from '../../scenario/voters.js';
 import type { Change, SlowLeader } from './advice.js';

@@ -8,10 +8,10 @@
  * nothing has failed. `today` stands for the cluster's current timeouts.
  */
 
+import { MAX_ELECTION_MS } from '../../analysis/resources.js';
+import { selectLowest } from '../../analysis/sweep/selection.js';
 import { confidenceInterval, mean } from '../../run/index.js';
 import { supportedBy } from '../../run/release-limits.js';
-import { MAX_ELECTION_MS } from '../../run/resources.js';
-import { selectLowest } from '../../run/sweep/selection.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Change, Goal, TimeoutsRow } from './advice.js';

@@ -13,7 +13,7 @@ import {
   RESOURCES,
   type Resource,
   stepsOf,
-} from '../../run/resources.js';
+} from '../../analysis/resources.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { type Health, keepsLeader, measureHealth } from './health.js';
 import type { Runner } from './runner.js';

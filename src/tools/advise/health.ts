@@ -7,7 +7,7 @@
  */
 
 import { sum } from 'd3-array';
-import { worstProjectionWarnings } from '../../run/judging/projections.js';
+import { worstProjectionWarnings } from '../../analysis/judging/projections.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { builtInWorkload } from '../../scenario/built-ins.js';
 import { changed } from '../../scenario/change.js';

@@ -7,8 +7,8 @@
  */
 
 import { max } from 'd3-array';
+import { timeoutsChange } from '../../analysis/resources.js';
 import { mean } from '../../run/index.js';
-import { timeoutsChange } from '../../run/resources.js';
 import { changed, changesForAllMembers, type Document } from '../../scenario/change.js';
 import { votersOf } from '../../scenario/voters.js';
 import type { ProbeResult, Runner } from './runner.js';

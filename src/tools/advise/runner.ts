@@ -1,6 +1,6 @@
+import type { Study, StudyCase } from '../../host/jobs/study.js';
 import type { ProbeName, ProbeSamples } from '../../run/index.js';
 import type { ProbedRun } from '../../run/measuring/probes/index.js';
-import type { Study, StudyCase } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
 
 /** One run of a scenario. Its probe is an observer that collects samples, such as latencies. */

@@ -7,7 +7,7 @@
  */
 
 import { sum } from 'd3-array';
-import { mean } from '../../run/sweep/statistics.js';
+import { mean } from '../../run/statistics/statistics.js';
 import { BareCluster, type BareSettings } from './bare-cluster.js';
 import { ableToLead, connectedDigraphs, type Digraph, describeEdges, undirected } from './digraphs.js';
 

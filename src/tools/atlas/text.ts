@@ -12,7 +12,7 @@ import { csvOf } from '../../report/csv.js';
 import { figureSvg } from '../../report/figure.js';
 import { type Colors, colors, renderTable } from '../../report/table.js';
 import type { BarFigureSpec, FigureSpec } from '../../run/result.js';
-import { mean } from '../../run/sweep/statistics.js';
+import { mean } from '../../run/statistics/statistics.js';
 import type { AtlasRow } from './atlas.js';
 
 /** `PreVote`, `CheckQuorum`, `both` or `neither`. */

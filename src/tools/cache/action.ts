@@ -1,13 +1,13 @@
 /*
- * `etcdsim cache`: shows where the cache of results lies and how large it is, or clears it. The cache itself is in run/cache/.
+ * `etcdsim cache`: shows where the cache of results lies and how large it is, or clears it. The cache itself is in host/cache/.
  */
 
 import type { OptionsOf } from '../../cli/command.js';
 import { printStderr } from '../../cli/output.js';
 import { printResults } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
-import { openCache } from '../../run/cache/cache.js';
-import { clear, usageOf } from '../../run/cache/store.js';
+import { openCache } from '../../host/cache/cache.js';
+import { clear, usageOf } from '../../host/cache/store.js';
 import { counted, sizeText } from '../../words/number.js';
 import type { cacheCommand } from './command.js';
 

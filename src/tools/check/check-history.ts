@@ -19,8 +19,8 @@ import {
 import { EXIT, UsageError } from '../../cli/failure.js';
 import { layoutColumns, print, printStderr, printText } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
+import { readTextFile } from '../../host/files/text-file.js';
 import { toJson } from '../../report/json.js';
-import { readTextFile } from '../../run/text-file.js';
 import { countedInDigits } from '../../words/number.js';
 
 /** The number of violations to print, since one bug often violates a property in every watch. The JSON has all violations. */

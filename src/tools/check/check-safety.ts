@@ -11,8 +11,8 @@ import { isCheckedAt } from '../../checking/properties.js';
 import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library-arguments.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
+import { description, PlugInUse, recognise } from '../../host/plug-ins/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
-import { description, PlugInUse, recognise } from '../../run/index.js';
 import { budgetOf } from '../../search/batches.js';
 import {
   type Counterexample,

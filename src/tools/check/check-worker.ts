@@ -6,9 +6,9 @@
  * on.
  */
 
+import { jobHandler } from '../../host/jobs/job.js';
+import { PlugInCode, PlugInError } from '../../host/plug-ins/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
-import { PlugInCode, PlugInError } from '../../run/index.js';
-import { jobHandler } from '../../run/jobs/job.js';
 import type { RaftLibrary } from '../../search/core/comparison/compare.js';
 import { runBatch } from '../../search/explore.js';
 import { counterexampleOf, type SearchPlan } from '../../search/search.js';

@@ -5,7 +5,7 @@ import { builtInProperties } from '../../checking/properties.js';
 import { UsageError } from '../../cli/failure.js';
 import { printStderr } from '../../cli/output.js';
 import { loadPlugInsOfKind } from '../../cli/scenario-plug-ins.js';
-import { describePlugIns } from '../../run/plug-ins/index.js';
+import { describePlugIns } from '../../host/jobs/describe.js';
 import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
 import type { Counterexample } from './index.js';
 

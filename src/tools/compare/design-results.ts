@@ -6,20 +6,20 @@
  * down to latency, and the worst class that differs decides. A `Pair` is the difference between two designs in one metric.
  */
 
+import { drills } from '../../analysis/drills/index.js';
+import { type Assertion, drillNameOf } from '../../analysis/judging/assertions.js';
+import { outcomeOf } from '../../analysis/judging/comparison.js';
+import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../analysis/judging/conclusion.js';
+import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../analysis/judging/harm.js';
+import { meaningOf } from '../../analysis/judging/metric-meaning.js';
+import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.js';
+import { withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.js';
+import { pairedDifferences } from '../../analysis/sweep/paired-differences.js';
 import { groupBy } from '../../engine/index.js';
 import { isChangedByFailures, successfulMean } from '../../explain/report/successful-latency.js';
-import { drills } from '../../run/drills/index.js';
-import { withAdjustedIntervals } from '../../run/index.js';
-import { type Assertion, drillNameOf } from '../../run/judging/assertions.js';
-import { outcomeOf } from '../../run/judging/comparison.js';
-import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
-import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
-import { meaningOf } from '../../run/judging/metric-meaning.js';
-import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
+import type { CaseRuns } from '../../host/jobs/study.js';
 import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
 import { GOALS, hasLowerBound, isSecondaryIn } from '../../run/measuring/metrics.js';
-import type { CaseRuns } from '../../run/study/study.js';
-import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import type { Design } from './designs.js';
 
 /** The axis of the results, whose values are the names of the designs. */

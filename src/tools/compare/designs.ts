@@ -5,12 +5,12 @@
  * the values of its *axes* (the settings that it varies).
  */
 
+import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.js';
 import { UsageError } from '../../cli/failure.js';
 import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
 import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/report/axis-words.js';
+import type { SimulationJob } from '../../host/jobs/simulate.js';
 import { type Cell, shortNames, valueNames } from '../../report/cells.js';
-import type { SimulationJob } from '../../run/index.js';
-import { balancerAxisOf, DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Document } from '../../scenario/change.js';
 import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { optionAt } from '../../scenario/option-at.js';

@@ -7,6 +7,8 @@
  */
 
 import { max } from 'd3-array';
+import { isIncomparable } from '../../analysis/judging/harm.js';
+import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
 import { groupBy } from '../../engine/index.js';
 import { type Axis, rowAxis, TICK_FONT, valueAxis } from '../../report/axis.js';
 import { readableLabels } from '../../report/cells.js';
@@ -18,9 +20,7 @@ import { SOFT, textAt, textWidth } from '../../report/figure-frame.js';
 import { circleAt, pointKey } from '../../report/marks.js';
 import { pageSheet, WIDTH } from '../../report/plot-frame.js';
 import { whisker } from '../../report/whisker.js';
-import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 const PANEL_WIDTH = 290;
 const MAX_COLUMNS = 5;

@@ -7,6 +7,8 @@
  */
 
 import { max, range } from 'd3-array';
+import { isIncomparable } from '../../analysis/judging/harm.js';
+import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
 import { groupBy } from '../../engine/index.js';
 import { type Axis, columnAxis, rowAxis } from '../../report/axis.js';
 import { readableLabels } from '../../report/cells.js';
@@ -18,9 +20,7 @@ import { CARD, FILL, GRID, INK, lineAt, SOFT, textAt, textWidth } from '../../re
 import { rectangleAt } from '../../report/marks.js';
 import { STAR_NOTE } from '../../report/numbers.js';
 import { pageSheet, WIDTH } from '../../report/plot-frame.js';
-import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isSignificant } from '../../run/sweep/many-comparisons.js';
 import { sentences } from '../../words/list.js';
 
 const BOX = { width: 46, height: 17 } as const;

@@ -3,13 +3,13 @@
  * with one combination of its other varied settings.
  */
 
+import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
 import { readableLabel } from '../../report/cells.js';
 import { hasMissedFault } from '../../report/comparison-words.js';
 import { ADJUSTED_INTERVALS_NOTE, type ComparedWith, cellLabel } from '../../report/difference-text.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { boundText, significantDigitsText } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
-import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 /** The maximum number of tied values that the table names. The rest are counted. */
 const MAX_NAMES = 4;

@@ -1,9 +1,9 @@
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { LATENCIES } from '../../analysis/judging/harm.js';
+import { estimateOf } from '../../analysis/statistics/estimate.js';
 import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { axisLabel } from '../../report/cells.js';
 import { boundText } from '../../report/numbers.js';
-import type { CellResult } from '../../run/index.js';
-import { LATENCIES } from '../../run/judging/harm.js';
-import { estimateOf } from '../../run/measuring/bounds.js';
 import { isOfDrill, isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import type { RunResult } from '../../run/result.js';
 import type { SweepAxis } from '../../scenario/index.js';

@@ -1,11 +1,12 @@
 /*
- * `etcdsim drill`: shows what the clients of a cluster would see of standard failures, such as a leader crash. run/drills/ defines
+ * `etcdsim drill`: shows what the clients of a cluster would see of standard failures, such as a leader crash. analysis/drills/ defines
  * and measures these failures.
  *
  * This file runs them. summary.ts reduces the replications of each failure to one row, verdict.ts words the conclusion, and
  * report.ts and figures.ts present it.
  */
 
+import { drills, drillsNamed, prepareForDrills } from '../../analysis/drills/index.js';
 import { assertionsOf, checkAssertions, checkJunit, conclude, withAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { checkRates, withDowntime } from '../../cli/downtime.js';
@@ -19,11 +20,10 @@ import { jobOf, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
 import { sectionsText } from '../../explain/report/section-text.js';
+import { firstReplications } from '../../host/jobs/study.js';
 import { figureSvg, paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
-import { drills, drillsNamed, prepareForDrills } from '../../run/drills/index.js';
-import { firstReplications } from '../../run/study/study.js';
 import type { drillCommand } from './command.js';
 import { drillFigure, drillPaperFigure } from './figures.js';
 import { drillReport } from './report.js';

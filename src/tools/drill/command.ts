@@ -1,3 +1,4 @@
+import { drills } from '../../analysis/drills/drills.js';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { chosenFailures, failureRateOption } from '../../cli/failure-choice.js';
@@ -12,7 +13,6 @@ import {
   variantOption,
 } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
-import { drills } from '../../run/drills/drills.js';
 
 /** Default number of runs per failure. */
 const REPLICATIONS = 5;

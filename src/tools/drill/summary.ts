@@ -5,13 +5,13 @@
  * run did, or if the run is *thin*: it sent too few writes to measure an outage. The summary's field names are printed as JSON.
  */
 
+import type { DrillImpact, DrillResult } from '../../analysis/drills/index.js';
+import type { Estimate } from '../../analysis/statistics/estimate.js';
+import type { DrillRow } from '../../host/jobs/study.js';
 import { csvOf } from '../../report/csv.js';
-import type { DrillImpact, DrillResult } from '../../run/drills/index.js';
-import { isNoticeablyHigher, type LastingChange, usualLastingChange } from '../../run/judging/lasting-change.js';
+import { isNoticeablyHigher, type LastingChange, usualLastingChange } from '../../run/impact/lasting-change.js';
 import type { StuckClient } from '../../run/measuring/availability.js';
-import type { Estimate } from '../../run/measuring/bounds.js';
-import type { DrillRow } from '../../run/study/study.js';
-import { confidenceInterval, median } from '../../run/sweep/statistics.js';
+import { confidenceInterval, median } from '../../run/statistics/statistics.js';
 import { durationText } from '../../words/duration.js';
 
 /** One metric over all replications. `least` and `most` are its minimum and maximum. */

@@ -5,6 +5,7 @@
  * and the *baseline* is the policy that the others are compared with.
  */
 
+import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';
@@ -16,10 +17,9 @@ import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { prepareSweep, sweepManifest, sweptScenario } from '../../cli/whole-sweep.js';
 import { sectionsMarkdown, sectionsText } from '../../explain/report/section-text.js';
+import { runSweep } from '../../host/jobs/sweep.js';
 import { differenceCsv } from '../../report/difference-text.js';
 import { figureSvg } from '../../report/figure.js';
-import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
-import { runSweep } from '../../run/sweep/sweep.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { valueCommand } from './command-value.js';
 import { comparePolicies } from './value.js';

@@ -11,11 +11,11 @@ import { stringify } from 'csv-stringify/sync';
 import { sum } from 'd3-array';
 import { readScenario } from '../../cli/scenario-file.js';
 import { runJobs } from '../../cli/study.js';
+import type { JobKind } from '../../host/jobs/job.js';
 import { COUNTERS } from '../../model/forecast/features.js';
 import type { EpisodeSetting, TrainingEpisode } from '../../run/forecast/episode.js';
 import { planSessions } from '../../run/forecast/plan.js';
 import type { SessionResult, WindowRow } from '../../run/forecast/session.js';
-import type { JobKind } from '../../run/jobs/job.js';
 import { columnOf } from './samples.js';
 import type { SessionJob } from './session-worker.js';
 

@@ -8,7 +8,7 @@
 import { stringify } from 'csv-stringify/sync';
 import { STATES } from '../../model/forecast/features.js';
 import { type Colors, colors, renderTable } from '../../report/table.js';
-import { mean } from '../../run/sweep/statistics.js';
+import { mean } from '../../run/statistics/statistics.js';
 import type { Evaluation, Split } from './evaluation.js';
 import { episodesOf } from './samples.js';
 

@@ -11,7 +11,7 @@ import type { Stream } from '../../engine/index.js';
 import { groupBy } from '../../engine/index.js';
 import { type Classifier, classify } from '../../model/forecast/classifier.js';
 import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/features.js';
-import { mean } from '../../run/sweep/statistics.js';
+import { mean } from '../../run/statistics/statistics.js';
 import { episodesOf, type LabelledWindow } from './samples.js';
 
 /** The leader's true state in one window, and the predicted state (`said`). */

@@ -5,8 +5,8 @@
  */
 
 import { isErrorValue, type Row, tablesIn } from '../../cli/table.js';
+import { readTextFile } from '../../host/files/text-file.js';
 import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.js';
-import { readTextFile } from '../../run/text-file.js';
 
 /** One window, with the leader's true state. */
 export interface LabelledWindow {

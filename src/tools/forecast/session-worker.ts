@@ -1,8 +1,8 @@
 import { invariant } from '../../engine/index.js';
+import { jobHandler } from '../../host/jobs/job.js';
 import type { EpisodeSetting } from '../../run/forecast/episode.js';
 import type { RecordingSession } from '../../run/forecast/plan.js';
 import { runSession, type SessionResult } from '../../run/forecast/session.js';
-import { jobHandler } from '../../run/jobs/job.js';
 import { parseScenario } from '../../scenario/index.js';
 
 /** Everything that a thread needs to run one session of episodes: plain data. */

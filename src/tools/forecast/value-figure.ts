@@ -6,11 +6,11 @@
  */
 
 import { parse } from 'yaml';
+import { outcomeOf } from '../../analysis/judging/comparison.js';
 import { groupBy } from '../../engine/index.js';
 import { readDuration } from '../../engine/options/units.js';
 import { readableLabel } from '../../report/cells.js';
 import { hidesDifference } from '../../report/comparison-words.js';
-import { outcomeOf } from '../../run/judging/comparison.js';
 import type { DifferenceRow, FigureSpec } from '../../run/result.js';
 import type { PolicyComparison } from './value.js';
 

@@ -9,6 +9,7 @@
  */
 
 import { greatest } from 'd3-array';
+import { isLarge } from '../../analysis/judging/harm.js';
 import { groupBy } from '../../engine/index.js';
 import { labelOf } from '../../explain/report/axis-words.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
@@ -20,7 +21,6 @@ import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { isNotable, MORE_RUNS_HINT, resultText } from '../../report/comparison-words.js';
 import { ADJUSTED_INTERVALS_NOTE } from '../../report/difference-text.js';
 import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.js';
-import { isLarge } from '../../run/judging/harm.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import type { CaseResult, MetricComparison, PolicyComparison, PolicyResult } from './value.js';

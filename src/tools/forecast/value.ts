@@ -1,27 +1,27 @@
 /*
- * The comparisons of `forecast value`: each policy against the baseline, in each case. run/judging/comparison.ts decides their
+ * The comparisons of `forecast value`: each policy against the baseline, in each case. analysis/judging/comparison.ts decides their
  * outcomes, as it does for `compare`. value-report.ts puts them into words.
  *
  * Terms:
  * - A *policy* is a value of the axis `client.balancer`. A *forecaster* is a policy that uses `pick-leader-forecast`.
  * - A *case* is one combination of the other axes, such as a workload with a fault.
  * - The *latency* of a case is the metric that suits its workload, such as the start-up time of a control plane.
- * - A *harm* is a metric that matters more than latency, such as failed requests (run/judging/harm.ts).
+ * - A *harm* is a metric that matters more than latency, such as failed requests (analysis/judging/harm.ts).
  */
 
 import { parse } from 'yaml';
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { type AxisComparison, compareAlong } from '../../analysis/judging/comparison.js';
+import { harmMetricsOf, LATENCIES } from '../../analysis/judging/harm.js';
+import { adjustedSignificanceLevel, atSignificanceLevel } from '../../analysis/statistics/many-comparisons.js';
+import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
+import { pairedDifferences } from '../../analysis/sweep/paired-differences.js';
 import { groupBy } from '../../engine/index.js';
 import { type WordedAxis, wordsOf } from '../../explain/report/axis-words.js';
 import { unitOf } from '../../explain/report/grid.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
-import { type AxisComparison, compareAlong } from '../../run/judging/comparison.js';
-import { harmMetricsOf, LATENCIES } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
-import type { CellResult } from '../../run/sweep/cell.js';
-import { adjustedSignificanceLevel, atSignificanceLevel } from '../../run/sweep/many-comparisons.js';
-import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 
 /** The metrics that differences.csv has besides the latencies and harms of the cases. */
 const CSV_METRICS = [

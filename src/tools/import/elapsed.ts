@@ -5,7 +5,7 @@
  * of backend commits. Each estimate is checked against bounds that follow from the member's periodic work (`limitsOf`).
  */
 
-import { median } from '../../run/sweep/statistics.js';
+import { median } from '../../run/statistics/statistics.js';
 import { spanText } from '../../words/duration.js';
 import { OBSERVE_SEC, PROBE } from './facts/probes.js';
 import type { MemberScrape } from './parsed-input.js';

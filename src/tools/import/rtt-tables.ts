@@ -7,7 +7,7 @@
 import { extent, mean } from 'd3-array';
 import { UsageError } from '../../cli/failure.js';
 import { groupBy } from '../../engine/index.js';
-import { median } from '../../run/sweep/statistics.js';
+import { median } from '../../run/statistics/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { counted } from '../../words/number.js';

@@ -6,9 +6,6 @@
  * `< 200ms`. *Fresh* seeds are those that the search has not used.
  */
 
-import { ETCD_ERRORS } from '../../model/api/index.js';
-import { confidenceInterval, mean } from '../../run/index.js';
-import { isOfDrill, labelValues } from '../../run/measuring/metric-key.js';
 import {
   type Adjustable,
   type Adjustment,
@@ -18,8 +15,11 @@ import {
   type Resource,
   type Symptoms,
   shorterTimeouts,
-} from '../../run/resources.js';
-import { firstReplications } from '../../run/study/study.js';
+} from '../../analysis/resources.js';
+import { firstReplications } from '../../host/jobs/study.js';
+import { ETCD_ERRORS } from '../../model/api/index.js';
+import { confidenceInterval, mean } from '../../run/index.js';
+import { isOfDrill, labelValues } from '../../run/measuring/metric-key.js';
 import { asSettings } from '../../scenario/change.js';
 import type { Setting } from '../../scenario/index.js';
 import { startsOverQuota } from '../../scenario/resolve.js';

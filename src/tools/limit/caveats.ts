@@ -5,8 +5,8 @@
 
 import { optionValues } from '../../engine/index.js';
 import { measuredStartDelayUs } from '../../explain/start-notes.js';
+import type { Replication } from '../../host/jobs/study.js';
 import { OPTIONS as KUBERNETES } from '../../model/workload/kubernetes/options.js';
-import type { Replication } from '../../run/study/study.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';

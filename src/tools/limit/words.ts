@@ -5,11 +5,11 @@
  * standard failure, such as a leader crash. The comments show examples of each function's output.
  */
 
+import { drills } from '../../analysis/drills/index.js';
+import { drillNameOf } from '../../analysis/judging/assertions.js';
+import { ABORTED } from '../../analysis/judging/judgement.js';
 import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
-import { drills } from '../../run/drills/index.js';
-import { drillNameOf } from '../../run/judging/assertions.js';
-import { ABORTED } from '../../run/judging/judgement.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';

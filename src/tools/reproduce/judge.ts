@@ -8,7 +8,7 @@
  */
 
 import type { ReproduceRow } from '../../run/result.js';
-import type { Interval } from '../../run/sweep/statistics.js';
+import type { Interval } from '../../run/statistics/statistics.js';
 import { expectedValueOf } from './known-misses.js';
 import { exactly } from './results.js';
 import type { Measurement } from './suite.js';

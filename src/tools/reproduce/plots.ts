@@ -1,5 +1,5 @@
 import type { FigureSeries } from '../../run/result.js';
-import type { Interval } from '../../run/sweep/statistics.js';
+import type { Interval } from '../../run/statistics/statistics.js';
 
 /** The simulated and the measured value at one x coordinate. */
 interface PlotPoint {

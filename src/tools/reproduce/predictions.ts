@@ -6,10 +6,10 @@
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
+import type { MetricVerdict } from '../../analysis/verify/agreement.js';
+import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../analysis/verify/observed.js';
 import { percentText } from '../../report/accuracy.js';
-import { median } from '../../run/sweep/statistics.js';
-import type { MetricVerdict } from '../../run/verify/agreement.js';
-import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../run/verify/observed.js';
+import { median } from '../../run/statistics/statistics.js';
 import { RAW_MEASUREMENTS } from './measurements.js';
 
 /** One metric of a trial. A value that was not measured, or not simulated, is null. */

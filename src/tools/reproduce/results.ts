@@ -7,16 +7,10 @@
  * even a median.
  */
 
-import type { CellResult } from '../../run/sweep/cell.js';
-import { ratioOfMeans } from '../../run/sweep/ratio.js';
-import {
-  confidenceInterval,
-  type Interval,
-  mean,
-  median,
-  quantile,
-  withoutMisleadingInterval,
-} from '../../run/sweep/statistics.js';
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { ratioOfMeans } from '../../analysis/judging/ratio.js';
+import { withoutMisleadingInterval } from '../../analysis/statistics/many-comparisons.js';
+import { confidenceInterval, type Interval, mean, median, quantile } from '../../run/statistics/statistics.js';
 import type { Cell, RunMetrics, Runs } from './runs.js';
 
 /** The name of a metric, or a function that calculates one for each run. */

@@ -6,12 +6,12 @@
  * delay. A measurement is *held out* if it was not used to fit the model.
  */
 
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { compareRuns } from '../../analysis/judging/paired-runs.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
 import type { Ratio, ReproduceRow } from '../../run/result.js';
-import type { CellResult } from '../../run/sweep/cell.js';
-import { compareRuns } from '../../run/sweep/paired-runs.js';
 import { COLUMNS } from '../../words/lines.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { BALANCER, DELAY } from './runs.js';

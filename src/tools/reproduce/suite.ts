@@ -8,7 +8,7 @@
  */
 
 import type { BarFigureSpec, FigureSpec, ReproduceRow, Role } from '../../run/result.js';
-import type { Interval } from '../../run/sweep/statistics.js';
+import type { Interval } from '../../run/statistics/statistics.js';
 import type { Results } from './results.js';
 import type { Cell, Runs } from './runs.js';
 

@@ -5,12 +5,13 @@
 
 import type { RecordedRun } from '../../explain/report/content.js';
 import type { ReportSection } from '../../explain/report/section.js';
+import type { SimulationJob } from '../../host/jobs/simulate.js';
 import type { RequestRecord } from '../../report/request-table.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
-import type { ScrapedMetrics, SimulationJob } from '../../run/index.js';
-import type { RunSummary } from '../../run/judging/experiments/summary.js';
+import type { ScrapedMetrics } from '../../run/index.js';
 import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
 import type { RunResult } from '../../run/result.js';
+import type { RunSummary } from '../../run/summary/summary.js';
 
 /** A simulation, and the optional outputs to collect from it. */
 export interface RunJob extends SimulationJob {

@@ -33,8 +33,8 @@ export const lintCommand = (session: Session) =>
             runsOnlyCells: true,
             isOnlyRead: true,
           });
-          const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
-          const { heapLimitBytes } = await import('../../run/jobs/memory.js');
+          const { sweepSizeWarning } = await import('../../analysis/sweep/plan.js');
+          const { heapLimitBytes } = await import('../../host/memory.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
           if (warning !== undefined) printStderr(`warning: ${source.shownAs}: ${warning}`);
           printStderr(

@@ -9,6 +9,8 @@
  */
 
 import { join } from 'node:path';
+import { plannedRuns } from '../../analysis/sweep/planned-runs.js';
+import { readPrecision } from '../../analysis/sweep/precision.js';
 import { assertionsOf, checkAssertions, conclude } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
@@ -20,9 +22,7 @@ import { OutFolder } from '../../cli/results.js';
 import type { ValidScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 import { repeatableRuns } from '../../cli/whole-sweep.js';
-import { programFingerprint } from '../../run/cache/fingerprints.js';
-import { readPrecision } from '../../run/index.js';
-import { plannedRuns } from '../../run/sweep/planned-runs.js';
+import { programFingerprint } from '../../host/files/fingerprints.js';
 import { balancerOptionIn } from '../../scenario/balancer-options.js';
 import type { mergeCommand } from './command-merge.js';
 import { buildText, type SweepIdentity, uncheckedText } from './identity.js';

@@ -6,10 +6,10 @@
  * sweep that one machine runs.
  */
 
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { isMap } from '../../engine/index.js';
-import { fingerprint } from '../../run/cache/fingerprints.js';
-import { type Input, inputFingerprints, withoutPaths } from '../../run/cache/identity.js';
-import type { CellResult } from '../../run/index.js';
+import { fingerprint } from '../../host/files/fingerprints.js';
+import { type Input, inputFingerprints, withoutPaths } from '../../host/files/identity.js';
 import type { SweepAxis } from '../../scenario/index.js';
 
 export interface SweepIdentity {

@@ -6,9 +6,9 @@
  */
 
 import { type FileHandle, open as openFile } from 'node:fs/promises';
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { withFormat } from '../../cli/manifest.js';
 import { withPathInError, writeWhole } from '../../cli/whole-file.js';
-import type { CellResult } from '../../run/index.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 

@@ -5,8 +5,8 @@
  */
 
 import { basename, dirname, join } from 'node:path';
-import type { CellResult } from '../../run/index.js';
-import type { PlannedRun } from '../../run/sweep/planned-runs.js';
+import type { CellResult } from '../../analysis/judging/cell.js';
+import type { PlannedRun } from '../../analysis/sweep/planned-runs.js';
 import { countedInDigits } from '../../words/number.js';
 import { shellWord } from '../../words/shell.js';
 import type { Part } from './parts.js';

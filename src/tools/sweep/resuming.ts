@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { UsageError } from '../../cli/failure.js';
-import type { CellResult } from '../../run/index.js';
 import { counted } from '../../words/number.js';
 import { shellWord } from '../../words/shell.js';
 import { buildText, differences, isSameBuild, relabelled, type SweepIdentity, sweepId } from './identity.js';

@@ -7,8 +7,8 @@
 
 import { dirname, resolve } from 'node:path';
 import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/repeat-command.js';
-import { fingerprint, programFingerprint } from '../../run/cache/fingerprints.js';
-import type { Input } from '../../run/cache/identity.js';
+import { fingerprint, programFingerprint } from '../../host/files/fingerprints.js';
+import type { Input } from '../../host/files/identity.js';
 import { buildText, type SweepIdentity } from './identity.js';
 
 export async function storedRepetition(run: RunToRepeat, identity: SweepIdentity): Promise<Repetition> {
@@ -23,9 +23,9 @@ export async function storedRepetition(run: RunToRepeat, identity: SweepIdentity
 /** Recognises the files of a sweep by their content, wherever they lie. */
 async function storedFiles({ valid }: RunToRepeat, inputs: readonly Input[]): Promise<KnownFiles> {
   const [{ ModuleGraph }, { traceText }, { modelText }] = await Promise.all([
-    import('../../run/plug-ins/modules/index.js'),
-    import('../../run/trace-file.js'),
-    import('../../run/forecast/models.js'),
+    import('../../host/plug-ins/modules/index.js'),
+    import('../../host/files/trace-file.js'),
+    import('../../host/files/models.js'),
   ]);
   const graph = new ModuleGraph();
   return {

@@ -9,6 +9,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, realpath, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { CellResult } from '../../analysis/judging/cell.js';
 import { lockFolder } from '../../cli/folder-lock.js';
 import { machineJson } from '../../cli/manifest.js';
 import { makeFolder } from '../../cli/out-files.js';
@@ -16,7 +17,6 @@ import { type ResultFiles, replaceResults } from '../../cli/out-folder/replace-r
 import type { OutFolder } from '../../cli/results.js';
 import type { Invocation } from '../../cli/scenario-file.js';
 import { writeWhole } from '../../cli/whole-file.js';
-import type { CellResult } from '../../run/index.js';
 import { isSameBuild, type SweepIdentity, sweepId } from './identity.js';
 import { JOURNAL, type JournalHeader, journalText, SweepJournal, UNFINISHED } from './journal.js';
 import type { Part } from './parts.js';

@@ -3,6 +3,9 @@
  * no run. This file derives the view from the options of `sweep` and `merge`, and checks that the runs have the data for it.
  */
 
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { LATENCIES } from '../../analysis/judging/harm.js';
+import { findBaseline } from '../../analysis/sweep/baseline.js';
 import { requireOtherFlag } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkLabels } from '../../cli/figure-labels.js';
@@ -13,10 +16,7 @@ import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../..
 import { unitOf } from '../../explain/report/grid.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { firstVarying } from '../../report/sweep-focus.js';
-import { LATENCIES } from '../../run/judging/harm.js';
 import { hasSeries } from '../../run/measuring/outcomes.js';
-import { findBaseline } from '../../run/sweep/baseline.js';
-import type { CellResult } from '../../run/sweep/cell.js';
 
 interface ViewOptions extends FigureLayout {
   readonly baseline?: string;

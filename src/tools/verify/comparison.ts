@@ -2,18 +2,18 @@
  * Compares *trials* (runs of a scenario on real servers) with simulated runs, and decides whether `etcdsim verify` passes.
  *
  * A trial on an overloaded machine is *inconclusive*, and does not *count* unless all trials are. The *harness* is the clients
- * and the emulated network around the real servers. run/verify/agreement.ts has the statistical rule that accepts or rejects a
+ * and the emulated network around the real servers. analysis/verify/agreement.ts has the statistical rule that accepts or rejects a
  * metric.
  */
 
+import { separateGroups } from '../../analysis/statistics/groups.js';
+import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../analysis/verify/agreement.js';
+import { type Allowance, allowanceOf, withStalls } from '../../analysis/verify/allowance.js';
+import { boundsOf, isOfStream, type MetricValues, seenOf, valuesOf } from '../../analysis/verify/observed.js';
 import { explanationText } from '../../checking/history/index.js';
-import { baselineOf } from '../../run/drills/baseline.js';
+import { baselineOf } from '../../run/impact/baseline.js';
 import type { ReproduceRow, RunGroup } from '../../run/result.js';
-import { separateGroups } from '../../run/sweep/groups.js';
-import { median } from '../../run/sweep/statistics.js';
-import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
-import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
-import { boundsOf, isOfStream, type MetricValues, seenOf, valuesOf } from '../../run/verify/observed.js';
+import { median } from '../../run/statistics/statistics.js';
 import { millisecondsText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import { checkAssertions, type RealAssertion } from './assertions.js';

@@ -9,8 +9,8 @@
  */
 
 import { least, medianIndex, range } from 'd3-array';
-import { judgeValues, REPLICATIONS, ruleOf, TOLERANCES, valuesIn } from '../../run/verify/agreement.js';
-import { boundsOf, type MetricValues, valuesOf } from '../../run/verify/observed.js';
+import { judgeValues, REPLICATIONS, ruleOf, TOLERANCES, valuesIn } from '../../analysis/verify/agreement.js';
+import { boundsOf, type MetricValues, valuesOf } from '../../analysis/verify/observed.js';
 import { changed } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { durationText } from '../../words/duration.js';

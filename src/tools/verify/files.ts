@@ -11,7 +11,7 @@ import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { csvOf } from '../../report/csv.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
-import { quantile } from '../../run/sweep/statistics.js';
+import { quantile } from '../../run/statistics/statistics.js';
 import { changed } from '../../scenario/change.js';
 import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.js';
 import type { Machine } from './machine.js';

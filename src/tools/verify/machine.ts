@@ -13,7 +13,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import { ETCD_VERSIONS } from '../../model/etcd/index.js';
 import { KUBERNETES_VERSIONS } from '../../model/workload/apiserver/release.js';
-import { median } from '../../run/sweep/statistics.js';
+import { median } from '../../run/statistics/statistics.js';
 import { percentText } from '../../words/number.js';
 import type { GoPrograms } from './feasible.js';
 import { nowUs } from './real/clock.js';

@@ -5,12 +5,12 @@
  * the comparison uses, and *milestones* are the stages of a control plane's start.
  */
 
+import { rangeOf } from '../../analysis/verify/agreement.js';
+import { type IntervalStats, intervalStatsOf } from '../../analysis/verify/observed.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.js';
-import { rangeOf } from '../../run/verify/agreement.js';
-import { type IntervalStats, intervalStatsOf } from '../../run/verify/observed.js';
 import { sentences } from '../../words/list.js';
 import type { TrialComparison } from './comparison.js';
 import type { VerifyPlan } from './plan.js';

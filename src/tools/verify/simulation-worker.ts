@@ -3,12 +3,12 @@
  * *replication* (a run with its own random numbers), and returns the metrics that are also measured on the real servers.
  */
 
-import { jobHandler } from '../../run/jobs/job.js';
-import { type SimulationJob, simulate } from '../../run/jobs/simulate.js';
+import { type Allowance, withOverhead } from '../../analysis/verify/allowance.js';
+import { type IntervalStats, intervalStatsOf, type MetricValues, valuesOf } from '../../analysis/verify/observed.js';
+import { observe, simulatedBaseline } from '../../analysis/verify/simulated.js';
+import { jobHandler } from '../../host/jobs/job.js';
+import { type SimulationJob, simulate } from '../../host/jobs/simulate.js';
 import type { RunResult } from '../../run/result.js';
-import { type Allowance, withOverhead } from '../../run/verify/allowance.js';
-import { type IntervalStats, intervalStatsOf, type MetricValues, valuesOf } from '../../run/verify/observed.js';
-import { observe, simulatedBaseline } from '../../run/verify/simulated.js';
 
 export interface VerifyJob extends SimulationJob {
   /** The length of the intervals (`moments`) of the report's time series; undefined if they are not wanted. */

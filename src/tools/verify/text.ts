@@ -6,10 +6,10 @@
  * use.
  */
 
+import { withNote } from '../../analysis/judging/lost-work.js';
+import type { MetricOutcome } from '../../analysis/verify/agreement.js';
 import { boundText, significantDigitsText } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
-import { withNote } from '../../run/judging/lost-work.js';
-import type { MetricOutcome } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';

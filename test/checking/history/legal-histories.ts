@@ -8,7 +8,7 @@ import { revisionOf } from '../../../src/checking/history/etcd-operation.js';
 import type { HistoryOptions } from '../../../src/checking/history/judge-etcd.js';
 import { explanationText, judgeHistory, type OperationHistory, readJsonHistory } from '../../../src/checking/index.js';
 import { Streams } from '../../../src/engine/index.js';
-import { readTextFile } from '../../../src/run/text-file.js';
+import { readTextFile } from '../../../src/host/files/text-file.js';
 import { CHECKED_FAULTS } from '../../../src/search/members/drawn-faults.js';
 import { drawSchedule } from '../../../src/search/members/random-schedule.js';
 import { runSchedule } from '../../../src/search/members/run.js';

@@ -4,12 +4,13 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { CellResult } from '../../../src/analysis/judging/cell.js';
+import { compareAlong, type Outcome } from '../../../src/analysis/judging/comparison.js';
 import { comparisonTable } from '../../../src/explain/report/comparison-table.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { comparisonsOf } from '../../../src/explain/report/sweep-comparison.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
-import type { CellResult, MetricValue } from '../../../src/run/index.js';
-import { compareAlong, type Outcome } from '../../../src/run/judging/comparison.js';
+import type { MetricValue } from '../../../src/run/index.js';
 import { declarationOf } from '../../../src/run/measuring/metrics.js';
 import { SEEDS, Sometimes } from '../../seeds.js';
 import { DELAY, DISK, madeUpSweep } from './made-up-sweep.js';

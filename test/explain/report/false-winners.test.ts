@@ -1,11 +1,11 @@
 /* An A/A test: sweeps that compare two equal designs must rarely name a winner, although etcdsim chooses the headline's metric. */
 
 import { expect, test } from 'vitest';
+import { withHarmTotals } from '../../../src/analysis/judging/harm.js';
 import { comparisonTable } from '../../../src/explain/report/comparison-table.js';
 import { comparisonsOf, undecidedRow, winnerOf } from '../../../src/explain/report/sweep-comparison.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
 import { parseScenario, runScenario } from '../../../src/library.js';
-import { withHarmTotals } from '../../../src/run/judging/harm.js';
 import type { SweepAxis } from '../../../src/scenario/config.js';
 import { DISK, madeUpSweep } from './made-up-sweep.js';
 

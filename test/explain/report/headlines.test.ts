@@ -1,10 +1,10 @@
 // @module-tag long
 
 import { describe, expect, test } from 'vitest';
+import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.js';
 import { plainAxes } from '../../../src/explain/report/axis-words.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { firstVarying } from '../../../src/report/sweep-focus.js';
-import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
 import { invoke } from '../../cli/invoke.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { harmMetricsOf, withHarmTotals } from '../../../src/analysis/judging/harm.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
-import { harmMetricsOf, withHarmTotals } from '../../../src/run/judging/harm.js';
 import { DISK, madeUpSweep } from './made-up-sweep.js';
 
 const DISKS = { [DISK]: ['ssd', 'slow'] };

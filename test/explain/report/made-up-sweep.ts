@@ -1,5 +1,5 @@
+import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
-import type { CellResult } from '../../../src/run/index.js';
 import { declarationOf } from '../../../src/run/measuring/metrics.js';
 
 export const DELAY = 'network.members.egress.delay';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import { sweepReport } from '../../../src/explain/report/sweep-report.js';
-import type { CellResult } from '../../../src/run/index.js';
 import type { FigureSpec } from '../../../src/run/result.js';
 
 const DELAY = 'network.members.egress.delay';

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { sweepFigure, sweepRatioFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
+import { choicesWith } from '../../../src/host/plug-ins/index.js';
 import { paperSvg } from '../../../src/report/figure.js';
 import { colors } from '../../../src/report/table.js';
-import { choicesWith } from '../../../src/run/index.js';
 import { printedSweep } from '../../../src/tools/sweep/printed.js';
 import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
 

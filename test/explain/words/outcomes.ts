@@ -1,5 +1,5 @@
+import type { DrillImpact } from '../../../src/analysis/drills/index.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
-import type { DrillImpact } from '../../../src/run/drills/index.js';
 import { summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';
 import { rowsWith } from '../../tools/drill/made-up-drill.js';

@@ -1,3 +1,5 @@
+import { DAMAGE_KINDS, WHOLE_RUN } from '../../../src/analysis/judging/experiments/damage.js';
+import { waitsOf } from '../../../src/analysis/judging/experiments/waits.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { comparisonText } from '../../../src/explain/verdict/alternatives.js';
 import { differenceText } from '../../../src/explain/verdict/difference.js';
@@ -5,10 +7,8 @@ import { rangeText } from '../../../src/explain/verdict/range.js';
 import { amountClause, DAMAGE_WORDS, missingClause } from '../../../src/explain/words/damage-words.js';
 import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
 import * as why from '../../../src/explain/words/why-words.js';
-import { DAMAGE_KINDS, WHOLE_RUN } from '../../../src/run/judging/experiments/damage.js';
-import { NO_SUMMARY } from '../../../src/run/judging/experiments/summary.js';
-import { waitsOf } from '../../../src/run/judging/experiments/waits.js';
 import { namesOf, RUN_METRICS } from '../../../src/run/measuring/metrics.js';
+import { NO_SUMMARY } from '../../../src/run/summary/summary.js';
 import { drillVerdicts, sweeps } from './outcomes.js';
 
 const S = 1_000_000;

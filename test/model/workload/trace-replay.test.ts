@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { readTrace } from '../../../src/host/files/trace-file.js';
 import type { TraceRecord } from '../../../src/model/workload/index.js';
 import { RateLimitClock } from '../../../src/model/workload/rate-limit.js';
 import { planReplay } from '../../../src/model/workload/trace-replay/dependencies.js';
 import { traceReplay } from '../../../src/model/workload/trace-replay/index.js';
 import { recordedRequests } from '../../../src/model/workload/trace-replay/recorded-request.js';
-import { readTrace } from '../../../src/run/trace-file.js';
 import { measured } from '../../measurements.js';
 import { type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.js';
 

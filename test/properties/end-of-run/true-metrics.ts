@@ -5,9 +5,9 @@
 
 import { mean, quantile } from 'd3-array';
 import { expect, vi } from 'vitest';
+import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import type { RequestKind } from '../../../src/model/workload/index.js';
 import { Pace, type Perform } from '../../../src/model/workload/mixed/pace.js';
-import type { CellResult } from '../../../src/run/index.js';
 import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
 import { type RunSoFar, runScenario } from '../../../src/run/run.js';
 import type { ResolvedScenario } from '../../../src/scenario/index.js';

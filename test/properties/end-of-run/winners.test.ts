@@ -6,10 +6,10 @@
 
 import { mean } from 'd3-array';
 import { assert, expect, it } from 'vitest';
+import type { CellResult } from '../../../src/analysis/judging/cell.js';
+import { type Different, outcomeOf } from '../../../src/analysis/judging/comparison.js';
+import { harmClassOf, withHarmTotals } from '../../../src/analysis/judging/harm.js';
 import { comparisonsOf, winnerOf } from '../../../src/explain/report/sweep-comparison.js';
-import type { CellResult } from '../../../src/run/index.js';
-import { type Different, outcomeOf } from '../../../src/run/judging/comparison.js';
-import { harmClassOf, withHarmTotals } from '../../../src/run/judging/harm.js';
 import { runScenario } from '../../../src/run/run.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 import { type DesignRuns, sideBySide } from '../../../src/tools/compare/design-results.js';

@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { choicesFor } from '../../../scripts/comparing/choices.mjs';
 import { runScenario } from '../../../src/run/index.js';
-import { confidenceInterval, SIGNIFICANCE_LEVEL } from '../../../src/run/sweep/statistics.js';
+import { confidenceInterval, SIGNIFICANCE_LEVEL } from '../../../src/run/statistics/statistics.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 import { LONG_DEADLINE_MS } from '../../set-up/deadlines.js';
 import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.js';

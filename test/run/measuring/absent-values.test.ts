@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { compareCells } from '../../../src/analysis/judging/comparison.js';
+import { projectionWarnings } from '../../../src/analysis/judging/projections.js';
+import { estimateOf } from '../../../src/analysis/statistics/estimate.js';
 import { parseScenario, runScenario } from '../../../src/library.js';
-import { compareCells } from '../../../src/run/judging/comparison.js';
-import { projectionWarnings } from '../../../src/run/judging/projections.js';
-import { estimateOf } from '../../../src/run/measuring/bounds.js';
 import { RUN_METRICS } from '../../../src/run/measuring/metrics.js';
 
 const without = { replication: 0, metrics: {} };

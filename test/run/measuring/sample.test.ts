@@ -2,7 +2,7 @@ import { serialize } from 'node:v8';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Sample } from '../../../src/run/measuring/sample.js';
-import { mean, quantile } from '../../../src/run/sweep/statistics.js';
+import { mean, quantile } from '../../../src/run/statistics/statistics.js';
 import { SEEDS } from '../../seeds.js';
 
 function sampleOf(values: Iterable<number>): Sample {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Simulator } from '../../../src/engine/index.js';
+import { choicesWith, description, PlugInUse, recognise } from '../../../src/host/plug-ins/index.js';
 import { workload } from '../../../src/model/workload/workload.js';
-import { RequestLog } from '../../../src/run/drills/request-log.js';
+import { RequestLog } from '../../../src/run/impact/request-log.js';
 import { runScenario } from '../../../src/run/index.js';
 import { headlinesOf } from '../../../src/run/measuring/metrics.js';
 import { isUnanswered, RequestTracker } from '../../../src/run/measuring/request-tracker.js';
-import { choicesWith, description, PlugInUse, recognise } from '../../../src/run/plug-ins/index.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
 /** m2 hangs from `at` on, and round robin keeps sending to it. */

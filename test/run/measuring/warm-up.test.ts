@@ -1,10 +1,10 @@
 // @module-tag long
 import { describe, expect, it, test } from 'vitest';
 import { Fifo, Simulator, Streams, sampler } from '../../../src/engine/index.js';
+import { runSweep } from '../../../src/host/jobs/sweep.js';
 import { runScenario } from '../../../src/run/index.js';
 import { SteadyState } from '../../../src/run/measuring/warm-up.js';
-import { confidenceInterval } from '../../../src/run/sweep/statistics.js';
-import { runSweep } from '../../../src/run/sweep/sweep.js';
+import { confidenceInterval } from '../../../src/run/statistics/statistics.js';
 import { FRESH_SEED } from '../../seeds.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
-import { mean } from '../../../src/run/sweep/statistics.js';
+import { mean } from '../../../src/run/statistics/statistics.js';
 import { latinHypercube } from '../../../src/scenario/sweep/latin-hypercube.js';
 
 const draws = (seed = 'test') => new Streams(seed).stream('samples');

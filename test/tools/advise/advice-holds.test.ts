@@ -1,7 +1,7 @@
 // @module-tag long
 import { appendFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Study } from '../../../src/run/study/study.js';
+import { Study } from '../../../src/host/jobs/study.js';
 import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
 import { advise, advisedDocument } from '../../../src/tools/advise/advise.js';
 import { Runner } from '../../../src/tools/advise/runner.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { selectLowest } from '../../../src/run/sweep/selection.js';
+import { selectLowest } from '../../../src/analysis/sweep/selection.js';
 import { type Changes, changed } from '../../../src/scenario/change.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { diagnose } from '../../../src/tools/advise/diagnose.js';

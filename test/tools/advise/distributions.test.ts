@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { RESOURCES, stepsOf } from '../../../src/analysis/resources.js';
 import { hashScript, moveLeaderScript, statusScript } from '../../../src/explain/etcdctl-scripts.js';
-import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
 import { fixRolloutSection } from '../../../src/tools/advise/rollout-section.js';

@@ -1,6 +1,6 @@
-import { isMaterial } from '../../../src/run/judging/harm.js';
-import { confidenceInterval, type Interval, mean } from '../../../src/run/sweep/statistics.js';
-import { runSweep } from '../../../src/run/sweep/sweep.js';
+import { isMaterial } from '../../../src/analysis/judging/harm.js';
+import { runSweep } from '../../../src/host/jobs/sweep.js';
+import { confidenceInterval, type Interval, mean } from '../../../src/run/statistics/statistics.js';
 import type { Document } from '../../../src/scenario/change.js';
 import { SLOW_SHARE } from './generated-cluster.js';
 

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
+import { RESOURCES, stepsOf } from '../../../src/analysis/resources.js';
 import type { ResolvedScenario } from '../../../src/scenario/config.js';
 import type { Advice, Change } from '../../../src/tools/advise/advice.js';
 import { type Rollout, restartRollout } from '../../../src/tools/advise/rollout.js';

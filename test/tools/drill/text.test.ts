@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { DrillBaseline, DrillImpact } from '../../../src/analysis/drills/index.js';
 import { sectionsText } from '../../../src/explain/report/section-text.js';
+import type { DrillRow } from '../../../src/host/jobs/study.js';
 import { colors } from '../../../src/report/table.js';
-import type { DrillBaseline, DrillImpact } from '../../../src/run/drills/index.js';
-import type { DrillRow } from '../../../src/run/study/study.js';
 import { drillReport } from '../../../src/tools/drill/report.js';
 import { drillCsv, summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';
-import { USUAL } from '../../run/drills/requests.js';
+import { USUAL } from '../../analysis/drills/requests.js';
 import { SEEDS } from '../../seeds.js';
 import { rowsWith, SETTING } from './made-up-drill.js';
 

@@ -1,8 +1,8 @@
 // @module-tag long
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
+import { loadModel } from '../../../src/host/files/models.js';
 import { EPISODE_SETTINGS, type EpisodeSetting } from '../../../src/run/forecast/episode.js';
-import { loadModel } from '../../../src/run/forecast/models.js';
 import { planSessions } from '../../../src/run/forecast/plan.js';
 import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.js';
 import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.js';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
+import { loadModel } from '../../../src/host/files/models.js';
 import { classify } from '../../../src/model/forecast/classifier.js';
 import { nearestNeighbour } from '../../../src/model/forecast/nearest-neighbour.js';
 import { thresholdRule } from '../../../src/model/forecast/threshold-rule.js';
-import { loadModel } from '../../../src/run/forecast/models.js';
 import {
   evaluate,
   persistenceVerdicts,

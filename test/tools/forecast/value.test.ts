@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import { sectionsMarkdown } from '../../../src/explain/report/section-text.js';
-import type { CellResult } from '../../../src/run/sweep/cell.js';
 import { comparePolicies } from '../../../src/tools/forecast/value.js';
 import { valueReport } from '../../../src/tools/forecast/value-report.js';
 

@@ -1,6 +1,6 @@
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest';
-import { Study } from '../../../src/run/study/study.js';
+import { Study } from '../../../src/host/jobs/study.js';
 import { invoke } from '../../cli/invoke.js';
 
 afterEach(() => vi.restoreAllMocks());

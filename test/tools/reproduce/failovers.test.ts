@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../../src/run/index.js';
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../src/run/sweep/statistics.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../src/run/statistics/statistics.js';
 import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.js';
 import { REPEATED_KILLS } from '../../../src/tools/reproduce/suites/leader-kill.js';
 import { paused } from '../../../src/tools/reproduce/suites/paused.js';

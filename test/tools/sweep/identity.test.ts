@@ -2,8 +2,8 @@
 import { appendFileSync, cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { fileInput } from '../../../src/run/cache/identity.js';
-import { runSweep } from '../../../src/run/sweep/sweep.js';
+import { fileInput } from '../../../src/host/files/identity.js';
+import { runSweep } from '../../../src/host/jobs/sweep.js';
 import { contentOf, emptyFolder, invoke, invokeBuilt, type Outcome } from '../../cli/invoke.js';
 import { writeFiles } from '../../files.js';
 import { spawnSync } from '../../processes.js';

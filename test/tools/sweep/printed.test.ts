@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { withoutDistantQuota } from '../../../src/analysis/judging/projections.js';
+import { findBaseline } from '../../../src/analysis/sweep/baseline.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
 import { colors } from '../../../src/report/table.js';
-import { withoutDistantQuota } from '../../../src/run/judging/projections.js';
-import { findBaseline } from '../../../src/run/sweep/baseline.js';
 import { printedSweep } from '../../../src/tools/sweep/printed.js';
 import { invoke } from '../../cli/invoke.js';
 import { DISK, madeUpSweep } from '../../explain/report/made-up-sweep.js';

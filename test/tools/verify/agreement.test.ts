@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { judgeValues, REPLICATIONS, rowOf, ruleOf } from '../../../src/analysis/verify/agreement.js';
+import { type MetricValues, valuesOf } from '../../../src/analysis/verify/observed.js';
 import { Stream } from '../../../src/engine/index.js';
-import { judgeValues, REPLICATIONS, rowOf, ruleOf } from '../../../src/run/verify/agreement.js';
-import { type MetricValues, valuesOf } from '../../../src/run/verify/observed.js';
 
 const runsOf = (metric: string, values: readonly number[]): readonly MetricValues[] =>
   Array.from({ length: REPLICATIONS }, (_, i) => ({ [metric]: values[i % values.length]! }));

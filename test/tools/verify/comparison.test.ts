@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { SIMULATED_CALL_MS, slowedCallers, withOverhead } from '../../../src/analysis/verify/allowance.js';
+import { valuesOf } from '../../../src/analysis/verify/observed.js';
+import { simulatedValues } from '../../../src/analysis/verify/simulated.js';
 import type { RecordedOperation } from '../../../src/checking/history/index.js';
 import { CLIENT_ERRORS } from '../../../src/model/api/index.js';
 import { colors } from '../../../src/report/table.js';
-import { SIMULATED_CALL_MS, slowedCallers, withOverhead } from '../../../src/run/verify/allowance.js';
-import { valuesOf } from '../../../src/run/verify/observed.js';
-import { simulatedValues } from '../../../src/run/verify/simulated.js';
 import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
 import { allowanceFor, compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
 import { trialFiles } from '../../../src/tools/verify/files.js';

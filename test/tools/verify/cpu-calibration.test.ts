@@ -2,9 +2,9 @@
 
 import { median, range } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import { REPLICATIONS, valuesIn } from '../../../src/run/verify/agreement.js';
-import { type MetricValues, MILESTONES } from '../../../src/run/verify/observed.js';
-import { simulatedValues } from '../../../src/run/verify/simulated.js';
+import { REPLICATIONS, valuesIn } from '../../../src/analysis/verify/agreement.js';
+import { type MetricValues, MILESTONES } from '../../../src/analysis/verify/observed.js';
+import { simulatedValues } from '../../../src/analysis/verify/simulated.js';
 import { changed, type Document } from '../../../src/scenario/change.js';
 import type { ResolvedScenario } from '../../../src/scenario/index.js';
 import {

@@ -1,4 +1,4 @@
-import { median } from '../../sweep/statistics.js';
+import { median } from '../../statistics/statistics.js';
 import type { Probe } from './probe.js';
 
 const LONG_WAIT_US = 1_000_000;

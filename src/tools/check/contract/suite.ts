@@ -6,8 +6,8 @@
  */
 
 import { Streams } from '../../../engine/index.js';
+import { RULES, type RuleId, shapeProblem, type Watchdog } from '../../../host/plug-ins/index.js';
 import type { PickerPolicy } from '../../../model/client/index.js';
-import { RULES, type RuleId, shapeProblem, type Watchdog } from '../../../run/index.js';
 import { type MemberChange, type Plan, type RuleViolation, runTrial } from './trial.js';
 
 /** The rules for balancers, in their order. */

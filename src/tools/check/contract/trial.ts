@@ -8,9 +8,9 @@
  */
 
 import { Cpu, Program, Simulator } from '../../../engine/index.js';
+import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../host/plug-ins/index.js';
 import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.js';
 import { NETEM_OFF, Network } from '../../../model/network/index.js';
-import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../run/index.js';
 import { type Health, StandInMembers } from './stand-in-members.js';
 
 /** A change of a member's state, at a given time. */

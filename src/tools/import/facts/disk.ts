@@ -8,7 +8,7 @@
 import { dirname } from 'node:path';
 import { greatest, sum } from 'd3-array';
 import type { HistogramBucket } from '../../../engine/index.js';
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { measuredDisk } from '../../../scenario/disks.js';
 import { durationText } from '../../../words/duration.js';
 import { type Annotated, derived, read } from '../annotated.js';

@@ -8,7 +8,7 @@
 
 import { sum } from 'd3-array';
 import { ETCD_RELEASES } from '../../../model/etcd/index.js';
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
 import type { MeasuredMember } from '../members.js';
 import { type ExpectedValue, meanOf, PROBE, type ProbedPeer, probedPeer } from './probes.js';

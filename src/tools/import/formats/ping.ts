@@ -1,6 +1,6 @@
 /* Reads the output of `ping` and `fping`. One text may hold several runs; each gives a target, an RTT and a loss ratio. */
 
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import type { Ping } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 

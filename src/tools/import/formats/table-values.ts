@@ -1,7 +1,7 @@
 /* Turns the cells of a table of delays into RTTs, by the unit and the direction that its captions state (captions.ts). */
 
 import { bisectLeft } from 'd3-array';
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { durationText } from '../../../words/duration.js';
 import { listed } from '../../../words/list.js';
 import { countedInDigits } from '../../../words/number.js';

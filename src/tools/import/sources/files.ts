@@ -4,7 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../../cli/failure.js';
-import { readTextBytes, STDIN, textOf, UnreadableFile } from '../../../run/text-file.js';
+import { readTextBytes, STDIN, textOf, UnreadableFile } from '../../../host/files/text-file.js';
 import { jsonProblem } from '../../../words/json-problem.js';
 import { etcdServersIn } from '../formats/etcd-servers.js';
 import type { NearMiss } from '../formats/format.js';

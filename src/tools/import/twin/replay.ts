@@ -1,4 +1,5 @@
-import { commandCache, simulate } from '../../../run/index.js';
+import { commandCache } from '../../../host/cache/cache.js';
+import { simulate } from '../../../host/jobs/simulate.js';
 import { leaderChangesSinceStart } from '../../../run/measuring/meters/leader-changes.js';
 import { timesText } from '../../../words/number.js';
 import type { ImportedCluster } from '../imported.js';

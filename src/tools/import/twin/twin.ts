@@ -4,10 +4,12 @@
  */
 
 import { sum } from 'd3-array';
+import { commandCache } from '../../../host/cache/cache.js';
+import { type SimulationJob, simulate } from '../../../host/jobs/simulate.js';
 import type { Request } from '../../../model/api/index.js';
 import type { Observations } from '../../../model/observations.js';
 import { metricsPage } from '../../../report/open-metrics.js';
-import { commandCache, type RunOutput, type SimulationJob, simulate } from '../../../run/index.js';
+import type { RunOutput } from '../../../run/index.js';
 import type { Setting } from '../../../scenario/settings.js';
 import type { ImportedCluster } from '../imported.js';
 

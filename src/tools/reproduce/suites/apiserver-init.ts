@@ -6,7 +6,7 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { average, medianOfFew, pairedRatio } from '../results.js';
 import { BALANCER, DELAY, type Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';

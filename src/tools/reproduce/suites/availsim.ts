@@ -7,7 +7,7 @@
  */
 
 import type { FigureSeries } from '../../../run/result.js';
-import { mean, quantile } from '../../../run/sweep/statistics.js';
+import { mean, quantile } from '../../../run/statistics/statistics.js';
 import { type ElectionConditions, ElectionTrials } from '../election-trials.js';
 import { average, type Results, shareInterval } from '../results.js';
 import type { Cell, Runs } from '../runs.js';

@@ -6,13 +6,13 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
+import { LEASE_COUNTS } from '../../../analysis/verify/observed.js';
 import { groupBy } from '../../../engine/index.js';
 import type { Operation } from '../../../model/client/index.js';
 import { Observations } from '../../../model/observations.js';
 import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
 import { runScenario } from '../../../run/run.js';
-import { mean, median, quantile } from '../../../run/sweep/statistics.js';
-import { LEASE_COUNTS } from '../../../run/verify/observed.js';
+import { mean, median, quantile } from '../../../run/statistics/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.js';
 import { average } from '../results.js';

@@ -8,7 +8,7 @@
  */
 
 import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { type Metric, medianOfFew, shareOfRuns } from '../results.js';
 import type { RunMetrics, Runs } from '../runs.js';

@@ -8,7 +8,7 @@
 
 import { groupBy } from '../../../engine/index.js';
 import type { Role } from '../../../run/result.js';
-import { median } from '../../../run/sweep/statistics.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
 import { average } from '../results.js';

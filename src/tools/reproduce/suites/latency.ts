@@ -6,7 +6,7 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { mean } from '../../../run/sweep/statistics.js';
+import { mean } from '../../../run/statistics/statistics.js';
 import { measurements } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
 import { average } from '../results.js';

@@ -5,7 +5,7 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { confidenceInterval } from '../../../run/sweep/statistics.js';
+import { confidenceInterval } from '../../../run/statistics/statistics.js';
 import { average, type Metric } from '../results.js';
 import { BALANCER, type Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';

@@ -6,7 +6,7 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit, mean, median } from '../../../run/sweep/statistics.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit, mean, median } from '../../../run/statistics/statistics.js';
 import { measurements } from '../measurements.js';
 import { exactly, medianRun, type Results, shareOfRuns } from '../results.js';
 import { DELAY, type Runs } from '../runs.js';

@@ -8,7 +8,7 @@
 
 import { Simulator } from '../../../engine/index.js';
 import { Network } from '../../../model/network/index.js';
-import { mean } from '../../../run/sweep/statistics.js';
+import { mean } from '../../../run/statistics/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average } from '../results.js';
 import type { Runs } from '../runs.js';

@@ -3,7 +3,7 @@ import type { Request } from '../../../model/api/index.js';
 import type { ClientEvent } from '../../../model/client/index.js';
 import { Observations } from '../../../model/observations.js';
 import { runScenario } from '../../../run/index.js';
-import { quantile } from '../../../run/sweep/statistics.js';
+import { quantile } from '../../../run/statistics/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import type { RunMetrics } from '../runs.js';
 import type { MeasuredOperation } from './pairs-measured.js';

@@ -12,7 +12,7 @@ import { prefillOf } from '../../../model/etcd/database/prefill.js';
 import { Cluster } from '../../../run/cluster.js';
 import type { Role } from '../../../run/result.js';
 import { settle } from '../../../run/settle.js';
-import { mean } from '../../../run/sweep/statistics.js';
+import { mean } from '../../../run/statistics/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { average } from '../results.js';

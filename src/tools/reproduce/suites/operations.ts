@@ -12,7 +12,7 @@ import type { Request } from '../../../model/api/index.js';
 import { BackgroundTraffic } from '../../../run/background-traffic.js';
 import { Cluster } from '../../../run/cluster.js';
 import { settle } from '../../../run/settle.js';
-import { mean, median } from '../../../run/sweep/statistics.js';
+import { mean, median } from '../../../run/statistics/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average } from '../results.js';

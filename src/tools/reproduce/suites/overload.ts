@@ -12,7 +12,7 @@ import { BackgroundTraffic } from '../../../run/background-traffic.js';
 import { Cluster } from '../../../run/cluster.js';
 import { OverloadTool } from '../../../run/overload-tool.js';
 import { settle } from '../../../run/settle.js';
-import { mean } from '../../../run/sweep/statistics.js';
+import { mean } from '../../../run/statistics/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average, shareOfRuns } from '../results.js';
 import type { RunMetrics, Runs } from '../runs.js';

@@ -9,7 +9,7 @@
 
 import { dirname } from 'node:path';
 import { sum } from 'd3-array';
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/sweep/statistics.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.js';
 import { DISK_PROFILES, measuredDisk } from '../../../scenario/disks.js';
 import { average, exactly } from '../results.js';
 import type { Cell, Runs } from '../runs.js';

@@ -13,7 +13,7 @@ import {
   mean,
   median,
   quantile,
-} from '../../../run/sweep/statistics.js';
+} from '../../../run/statistics/statistics.js';
 import { ElectionTrials } from '../election-trials.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, RawDataSuite } from '../suite.js';

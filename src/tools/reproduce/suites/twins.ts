@@ -11,7 +11,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { PACKAGE_ROOT } from '../../../cli/package-info.js';
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/sweep/statistics.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.js';
 import { average, exactly } from '../results.js';
 import type { Cell, Runs } from '../runs.js';
 import type { Measurement, RawDataSuite, Suite } from '../suite.js';

@@ -7,10 +7,10 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../run/verify/agreement.js';
-import { allowanceOf, slowedCallers } from '../../../run/verify/allowance.js';
-import { type MetricValues, unitOf } from '../../../run/verify/observed.js';
-import { simulatedValues } from '../../../run/verify/simulated.js';
+import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../analysis/verify/agreement.js';
+import { allowanceOf, slowedCallers } from '../../../analysis/verify/allowance.js';
+import { type MetricValues, unitOf } from '../../../analysis/verify/observed.js';
+import { simulatedValues } from '../../../analysis/verify/simulated.js';
 import { RAW_MEASUREMENTS } from '../measurements.js';
 import type { Results } from '../results.js';
 import type { Runs } from '../runs.js';

@@ -7,6 +7,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Reported } from '../../../analysis/verify/observed.js';
 import type { RecordedOperation } from '../../../checking/history/index.js';
 import type { Outcome, Request } from '../../../model/api/index.js';
 import type { ClientConfig } from '../../../model/client/config.js';
@@ -17,7 +18,6 @@ import { groupsOf } from '../../../model/etcd/database/prefill.js';
 import type { ExistingKeys } from '../../../model/workload/existing-keys.js';
 import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite, kindOf } from '../../../run/measuring/request-tracker.js';
-import type { Reported } from '../../../run/verify/observed.js';
 import { chosenWorkload } from '../../../run/workload.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { call, RealProgram } from './client.js';

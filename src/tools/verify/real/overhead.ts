@@ -10,10 +10,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@grpc/grpc-js';
+import { SIMULATED_CALL_MS } from '../../../analysis/verify/allowance.js';
+import { operationOf } from '../../../analysis/verify/observed.js';
 import { groupBy } from '../../../engine/index.js';
-import { median } from '../../../run/sweep/statistics.js';
-import { SIMULATED_CALL_MS } from '../../../run/verify/allowance.js';
-import { operationOf } from '../../../run/verify/observed.js';
+import { median } from '../../../run/statistics/statistics.js';
 import { nowUs } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { openConnection, send } from './etcd-grpc.js';

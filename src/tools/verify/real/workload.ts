@@ -2,9 +2,9 @@
  * The interface of a workload in a *trial* (a run of a scenario on real servers), and what the workload records.
  */
 
+import type { Reported } from '../../../analysis/verify/observed.js';
 import type { RecordedOperation } from '../../../checking/history/index.js';
 import type { ComponentEvent } from '../../../model/workload/events.js';
-import type { Reported } from '../../../run/verify/observed.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 
 /** A request to a real server. Times count from the start of the workload. */

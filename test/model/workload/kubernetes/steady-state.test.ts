@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { latencyQuantilesOf } from '../../../../src/run/drills/baseline.js';
-import { RequestLog, type SeenRequest } from '../../../../src/run/drills/request-log.js';
+import { latencyQuantilesOf } from '../../../../src/run/impact/baseline.js';
+import { RequestLog, type SeenRequest } from '../../../../src/run/impact/request-log.js';
 import { runScenario } from '../../../../src/run/index.js';
 import { RequestTracker } from '../../../../src/run/measuring/request-tracker.js';
 import { OPTIONS, resolved } from '../../../run/scenarios.js';

@@ -4,7 +4,7 @@
  * in ascending order.
  */
 
-import { median } from '../../../../run/sweep/statistics.js';
+import { median } from '../../../../run/statistics/statistics.js';
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
 import type { CandidateCause } from './cause.js';

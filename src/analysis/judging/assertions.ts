@@ -1,0 +1,169 @@
+/*
+ * Parses an *assertion*: a condition on a metric that every run must meet, from a scenario's `expect` or from `--expect`.
+ * cli/assertions.ts and the checks of a scenario call `readAssertion`. judgement.ts later decides whether a run passes.
+ *
+ * An assertion is about a plain run, or about a *drill*, which is a run with a standard failure such as `leader-dies`. The metrics of
+ * a drill are named `drill.FAILURE.METRIC`.
+ *
+ * Example: `put_latency < 0.1s` gives the metric `put_latency_mean`, the comparison `<`, and the limit 100, since that metric is in ms.
+ */
+
+import { nearest, type OptionType, readValue } from '../../engine/index.js';
+import { isOfDrill, parseMetric } from '../../run/measuring/metric-key.js';
+import { metricHint, withMedian } from '../../run/measuring/metric-search.js';
+import { declarationOf, type MetricDeclaration, RUN_METRICS } from '../../run/measuring/metrics.js';
+
+/** What every run must satisfy: `put_latency_p99 < 100ms`. */
+export interface Assertion {
+  /** As written. */
+  readonly text: string;
+  readonly metric: string;
+  readonly comparison: Comparison;
+  /** The limit in the metric's unit. For a plug-in's metric, the unit is unknown until a run reports it, so the limit stays text. */
+  readonly limit: number | string;
+  /** Set if the assertion applies only to some cells of a sweep. A cell must then match all axis values of one entry. */
+  readonly onlyIn?: readonly CellValues[];
+  /** @deprecated It has no effect: an assertion that demands a refusal now applies to the runs themselves. */
+  readonly isRefusalExpected?: true;
+}
+
+/** Values of a sweep's axes, by the paths of the axes. */
+export type CellValues = Readonly<Record<string, string>>;
+
+type Comparison = '<' | '<=' | '=' | '>=' | '>';
+
+/** Why an assertion cannot be read. */
+export interface AssertionProblem {
+  readonly expected: string;
+  readonly hint?: string | undefined;
+}
+
+/** What `etcdsim drill` measures for each failure. A full name includes the failure: `drill.leader-dies.no_writes`. */
+export const DRILL_METRICS = [
+  { name: 'no_writes', unit: 's', better: 'lower', isSpeed: false },
+  { name: 'failed_requests', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'p99', unit: 'ms', better: 'lower', isSpeed: true, improvedByLost: ['drill-requests'] },
+  { name: 'leader_changes', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'recovery', unit: 's', better: 'lower', isSpeed: false },
+  { name: 'no_controllers', unit: 's', better: 'lower', isSpeed: false },
+  { name: 'lost_leases', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'overdue_leases', unit: 'count', better: 'lower', isSpeed: false, improvedByLost: ['drill-requests'] },
+  { name: 'late_events', unit: 'count', better: 'lower', isSpeed: false, improvedByLost: ['drill-requests'] },
+] as const satisfies readonly Omit<MetricDeclaration, 'help'>[];
+
+/** A metric, a comparison and an amount. */
+const SYNTAX = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
+const EXAMPLE = 'a metric, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
+
+/**
+ * Reads an assertion.
+ *
+ * @param failures the names of the drills, such as `leader-dies`
+ * @param hasPlugIns allows every name, since plug-ins may report metrics of their own
+ */
+export function readAssertion(
+  text: string,
+  { failures, hasPlugIns = false }: { readonly failures: readonly string[]; readonly hasPlugIns?: boolean },
+): Assertion | AssertionProblem {
+  const match = SYNTAX.exec(text);
+  if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics lists the metrics' };
+  const [, name, sign, amount] = match as unknown as readonly [string, string, string, string];
+  const comparison = (sign === '==' ? '=' : sign) as Comparison;
+  // A sampled quantity such as `put_latency` has several metrics. Its bare name means the mean.
+  const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
+  const metric = isSampled ? `${name}_mean` : withMedian(name);
+
+  const found = unitOf(metric, failures);
+  if ('expected' in found) {
+    // An unknown metric is an error, unless a plug-in may report it. Plug-ins cannot add metrics to a drill.
+    const mayBeOfPlugIn = hasPlugIns && !isOfDrill(metric);
+    return mayBeOfPlugIn ? { text, metric, comparison, limit: amount } : found;
+  }
+
+  const limit = readAmount(amount, found.unit);
+  if (typeof limit === 'number') return { text: text.trim(), metric, comparison, limit };
+  const share = amount.endsWith('%') ? SHARE_BY_COUNT.get(parseMetric(metric).family) : undefined;
+  if (share === undefined) return limit;
+  // API calls can fail without any request to etcd failing, for example while an API server restarts.
+  const alternative = share === 'failed_request_share' ? '; for Kubernetes API calls, use failed_api_call_share' : '';
+  return { ...limit, hint: `${metric} is a count; for a share, write ${share} ${comparison} ${amount}${alternative}` };
+}
+
+/** For a count of failures, the metric that can be compared with a percentage. */
+const SHARE_BY_COUNT: ReadonlyMap<string, string> = new Map([
+  ...['errors', 'errors: *', 'errors_*', 'unanswered'].map((count) => [count, 'failed_request_share'] as const),
+  ...['api_calls_failed', 'api_calls_unanswered'].map((count) => [count, 'failed_api_call_share'] as const),
+]);
+
+/** Whether a run has to pass an assertion. */
+export function appliesTo({ onlyIn }: Assertion, { cell }: { readonly cell?: CellValues }): boolean {
+  return onlyIn?.some((values) => Object.entries(values).every(([path, value]) => cell?.[path] === value)) ?? true;
+}
+
+/** The name of the drill that an assertion is about, such as `leader-dies`; undefined for an assertion on a plain run. */
+export function drillNameOf({ metric }: Assertion): string | undefined {
+  return parseMetric(metric).drill;
+}
+
+/** The unit of a metric, or the problem to report if there is no such metric. */
+type UnitLookup = { readonly unit: string } | AssertionProblem;
+
+function unitOf(metric: string, failures: readonly string[]): UnitLookup {
+  const { drill, quantity } = parseMetric(metric);
+  return drill === undefined ? unitOfRunMetric(metric) : unitOfDrillMetric(drill, quantity, failures);
+}
+
+function unitOfRunMetric(metric: string): UnitLookup {
+  const declared = declarationOf(metric);
+  if (declared !== undefined) return { unit: declared.unit };
+
+  return {
+    expected: `a metric of a run before the comparison, found ${metric}`,
+    hint: metricHint(metric),
+  };
+}
+
+function unitOfDrillMetric(failure: string, quantity: string, failures: readonly string[]): UnitLookup {
+  const isKnownFailure = failures.includes(failure);
+  const declared = DRILL_METRICS.find(({ name }) => name === quantity);
+  if (isKnownFailure && declared !== undefined) return { unit: declared.unit };
+
+  const suggestion = isKnownFailure ? undefined : nearest(failure, failures);
+  return {
+    expected: `drill.FAILURE.METRIC with one of ${DRILL_METRICS.map(({ name }) => name).join(', ')}`,
+    hint: suggestion === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${suggestion}?`,
+  };
+}
+
+/** How an amount is read for a metric of some unit. */
+interface AmountFormat {
+  readonly type: OptionType;
+  /** What the parsed value is divided by. Durations are parsed to µs, so this is 1,000 for a metric in ms. */
+  readonly divisor: number;
+}
+
+const FORMAT_BY_UNIT: Readonly<Record<string, AmountFormat>> = {
+  s: { type: { type: 'duration' }, divisor: 1e6 },
+  ms: { type: { type: 'duration' }, divisor: 1e3 },
+  '1/s': { type: { type: 'rate' }, divisor: 1 },
+  bytes: { type: { type: 'size' }, divisor: 1 },
+  'bytes/s': { type: { type: 'byte-rate' }, divisor: 1 },
+  ratio: { type: { type: 'ratio' }, divisor: 1 },
+};
+const PLAIN_NUMBER: AmountFormat = { type: { type: 'number' }, divisor: 1 };
+
+/** Converts an amount such as `0.1s` to a number in the given unit. */
+export function readAmount(text: string, unit: string): number | AssertionProblem {
+  // Zero needs no unit.
+  const asNumber = Number(text);
+  if (asNumber === 0) return 0;
+
+  // `readValue` expects what YAML would give: a number for `5` or `0.5`, and text for `50%` or `5ms`.
+  const { type, divisor } = FORMAT_BY_UNIT[unit] ?? PLAIN_NUMBER;
+  const takesNumber = type.type === 'number' || type.type === 'ratio';
+  const { value, problems } = readValue(type, takesNumber && !Number.isNaN(asNumber) ? asNumber : text);
+
+  const [problem] = problems;
+  if (problem === undefined) return (value as number) / divisor;
+  return { expected: `${problem.expected} after the comparison, found ${text}`, hint: problem.hint };
+}

@@ -1,0 +1,398 @@
+/*
+ * Answers "which fault caused this?" for a finished run, by running the scenario again with subsets of its faults.
+ * The command line (cli/verdict.ts), the library and the playground call `investigate`; explain/verdict/ words the result.
+ *
+ * Terms:
+ * - A *damage* is one episode that users suffered, such as an outage from 5.1 to 6.8 s (damage.ts).
+ * - A *fault* is an index into `scenario.faults`, and a *subset* is a list of such indexes.
+ * - A *seed* is an offset from the replication under investigation, so seed 0 has that run's own random numbers.
+ *
+ * Example: faults 0 (crash the leader) and 1 (delay a follower) give one outage. The subset [0] reproduces the outage
+ * and [1] does not, so fault 0 is a `cause`. Fault 1 gets `none`, and is then checked for side effects.
+ *
+ * Nothing is simulated here. `yield* runner.need(...)` asks the caller for runs, and `runner.run(...)` looks one up.
+ */
+
+import { confidenceInterval } from '../../../run/statistics/statistics.js';
+import type { RunSummary } from '../../../run/summary/summary.js';
+import type { ResolvedScenario } from '../../../scenario/config.js';
+import { withDrawnTimes } from '../../../scenario/fault-times.js';
+import { type DamageOrigin, originOf } from './causes.js';
+import {
+  amountOf,
+  DAMAGE_KINDS,
+  type Damage,
+  type DamageKind,
+  type DamageWindow,
+  damagesOf,
+  exceeds,
+  slowLimitUs,
+  WHOLE_RUN,
+  wholeRunDamage,
+} from './damage.js';
+import {
+  ALL_SEEDS,
+  ExperimentRunner,
+  FIRST_SEEDS,
+  type Investigation,
+  OverBudget,
+  type Subset,
+  without,
+} from './experiment-runner.js';
+import { incidentsOf } from './incidents.js';
+import { type LastingEffect, lastingEffectOf } from './lasting-effect.js';
+import { isWaitUnfinished, waitsOf } from './waits.js';
+
+/** How many events the experiments of one verdict may simulate by default: a few seconds of one core. */
+export const BUDGET_EVENTS = 8_000_000;
+
+const OWN_SEED = 0;
+const NO_FAULTS: Subset = [];
+
+/** The result of `investigate`. Reports store it as JSON, so its field names must not change. */
+export type Findings =
+  | CompleteFindings
+  | { readonly kind: 'over-budget' }
+  | { readonly kind: 'failed'; readonly message: string };
+
+/** The findings of an investigation that stayed within its budget. */
+export interface CompleteFindings {
+  readonly kind: 'shown';
+  /** The number of extra runs that were made. */
+  readonly runs: number;
+  /** One entry per damage. */
+  readonly explanations: readonly Attribution[];
+  /** One entry per fault, in chronological order. */
+  readonly faults: readonly FaultFinding[];
+  /** The faults that were only tested together (incidents.ts). In all other fields, an incident's first fault stands for the whole incident. */
+  readonly incidents?: readonly Subset[];
+  /** The run without any fault. Its per-request data is dropped to keep reports small. */
+  readonly background: RunSummary;
+  /** Set if the faults have left the latency at another level. */
+  readonly lastingEffect?: LastingEffect | undefined;
+}
+
+/** A damage, the subsets that are blamed for it (`subsets`), and the evidence. All amounts are for the run's own seed. */
+export interface Attribution extends DamageOrigin {
+  readonly damage: Damage;
+  /** The damage that remains when all faults are removed. */
+  readonly withoutAll: DamageAmount;
+  /** The largest amount that a single blamed fault adds to the run without faults. */
+  readonly mostAlone: number;
+  /** For each blamed fault, the damage that remains when only that fault is removed. */
+  readonly without: readonly (DamageAmount & { readonly fault: number })[];
+}
+
+/** The size of a damage: a count, or a time in µs, depending on its kind. */
+export interface DamageAmount {
+  /** Measured in the time window of the damage. */
+  readonly amount: number;
+  /** Measured over the whole run. */
+  readonly total: number;
+}
+
+/** `cause`: the fault reproduces a damage alone. `joint`: it does so only together with other faults. */
+export type CausalEffect = 'cause' | 'joint' | 'none';
+
+export interface Cause {
+  /** Its index in the scenario's list of faults, from 0. */
+  readonly fault: number;
+  /** The strongest over all damages of the verdict. */
+  readonly effect: CausalEffect;
+}
+
+/** What a fault does although it caused none of the run's damages. It is harmless if `alone` and `adds` are unset. */
+interface SideEffects {
+  /** The worst damage that the fault does when it is the only fault. */
+  readonly alone?: DamageDifference | undefined;
+  /** The worst damage that the fault adds on top of the other faults. */
+  readonly adds?: DamageDifference | undefined;
+  /** The worst damage that the other faults would do without this fault. */
+  readonly prevents?: DamageDifference | undefined;
+}
+
+export interface FaultFinding extends Cause, SideEffects {
+  readonly retargeted?: Retargeting | undefined;
+}
+
+/** One kind of damage in two runs that have the same seed but different faults. */
+export interface DamageDifference {
+  readonly measure: DamageWindow;
+  /** The amount in the worse run. */
+  readonly more: number;
+  /** Set if that amount is a lower bound, because the worse run ended before its goal was reached. */
+  readonly isLowerBound?: true;
+  /** The amount in the better run. */
+  readonly less: number;
+  /** Whether the other seeds confirm the difference. If not, it may be chance. */
+  readonly isSignificant: boolean;
+  /** Whether the two amounts were measured with the run's own seed. */
+  readonly isOwnSeed: boolean;
+}
+
+/**
+ * A fault aimed at a role, such as `leader`, can hit a different member once other faults are removed.
+ * The experiment then changes two things at once, so the verdict has to mention it.
+ */
+export interface Retargeting {
+  /** The faults that were removed. */
+  readonly without: Subset;
+  /** The member that was hit in the experiment; undefined if the fault found no target. */
+  readonly member: string | undefined;
+  /** The member that was hit in the original run. */
+  readonly insteadOf: string | undefined;
+}
+
+/** Lists the effect of each fault, in the order of the scenario file. */
+export function causesIn({ faults }: CompleteFindings): readonly Cause[] {
+  return faults.map(({ fault, effect }) => ({ fault, effect })).sort((a, b) => a.fault - b.fault);
+}
+
+type Goal = 'start-up' | 'rollout';
+
+/** Returns the task whose duration the workload measures, or undefined if the workload only sends requests. */
+export function goalOf({ workload }: ResolvedScenario, { metrics }: RunSummary): Goal | undefined {
+  if (workload.options['roll-out-at'] !== undefined) return 'rollout';
+  if ('total' in metrics || ['kube-apiserver-init', 'trace-replay'].includes(workload.kind)) return 'start-up';
+  return undefined;
+}
+
+interface InvestigationOptions {
+  readonly replication: number;
+  /** The number of events that all experiments together may simulate; `Infinity` for no limit. */
+  readonly budget: number;
+  /** Whether the faults of an incident count as one cause. Leave it unset if `causesIn` is to list every fault. */
+  readonly joinsIncidents?: boolean;
+}
+
+/** Finds the faults that caused each damage of `run`, and what the remaining faults do. */
+export function* investigate(
+  scenario: ResolvedScenario,
+  run: RunSummary,
+  { replication, budget, joinsIncidents = false }: InvestigationOptions,
+): Investigation<Findings> {
+  const dueUs = withDrawnTimes(scenario, replication).faults.map(({ atUs }) => atUs);
+  const faults = [...scenario.faults.keys()].sort((a, b) => dueUs[a]! - dueUs[b]!);
+  if (faults.length === 0) {
+    return { kind: 'shown', runs: 0, explanations: [], faults: [], background: withoutRequests(run) };
+  }
+
+  const incidents = joinsIncidents ? incidentsOf(scenario, run) : [];
+  const runner = new ExperimentRunner({ faults, incidents, run, replication, budget });
+  const goal = goalOf(scenario, run);
+  try {
+    // Give up before the first experiment if even the shortest investigation would not fit.
+    runner.afford(minExperiments(runner.all.length));
+
+    const explanations = yield* explainDamages(runner, { run, goal, dueUs });
+    const findings = yield* classifyFaults(runner, explanations, goal);
+    return {
+      kind: 'shown',
+      runs: runner.runs,
+      explanations,
+      // Retargeting comes last, because it searches all the experiments that the steps above have made.
+      faults: findings.map((finding) => ({ ...finding, retargeted: findRetargeting(runner, scenario, finding.fault) })),
+      ...(incidents.length > 0 && { incidents }),
+      background: withoutRequests(runner.run(NO_FAULTS, OWN_SEED)),
+      lastingEffect: lastingEffectOf(scenario, run, runner.run(NO_FAULTS, OWN_SEED)),
+    };
+  } catch (error) {
+    if (error instanceof OverBudget) return { kind: 'over-budget' };
+    throw error;
+  }
+}
+
+/** Every investigation tries no fault, all faults, each fault alone, and all faults but one. */
+function minExperiments(faultCount: number): number {
+  const subsets = Math.min(2 ** faultCount, 2 + 2 * faultCount);
+  const alreadyRun = 1;
+  return subsets * FIRST_SEEDS.length - alreadyRun;
+}
+
+function withoutRequests(run: RunSummary): RunSummary {
+  return { ...run, slices: [], stalls: [] };
+}
+
+/** Step 1: finds the minimal subsets of faults that reproduce each damage. */
+function* explainDamages(
+  runner: ExperimentRunner,
+  { run, goal, dueUs }: { run: RunSummary; goal: Goal | undefined; dueUs: readonly number[] },
+): Investigation<Attribution[]> {
+  // A fault that was due after a damage had ended cannot have caused it.
+  const suspectsOf = (damage: Damage): Subset => runner.all.filter((fault) => dueUs[fault]! <= damage.settledUs);
+
+  const explanations: Attribution[] = [];
+  const damages = damagesOf(run);
+  for (const damage of damages) {
+    const origin = yield* originOf(runner, damage, suspectsOf(damage));
+    explanations.push(yield* gatherEvidence(runner, damage, origin));
+  }
+
+  // Faults can also just slow a run down. Every run has some start-up time or latency,
+  // so that counts as damage only if the experiments trace it to the faults.
+  if (goal !== undefined || damages.length === 0) {
+    const slowdown = wholeRunDamage(run, goal ?? 'latency');
+    const origin = yield* originOf(runner, slowdown, suspectsOf(slowdown));
+    // A slowdown that only other seeds have is no damage of this run. Step 2 finds it as a side effect.
+    const isSlower = exceeds(slowdown.kind, slowdown.amount, amountOf(runner.run(NO_FAULTS, OWN_SEED), slowdown));
+    if (isSlower && origin.source === 'faults') explanations.push(yield* gatherEvidence(runner, slowdown, origin));
+  }
+  return explanations;
+}
+
+/** Measures the numbers that a verdict quotes: the damage with each blamed fault alone, and with that fault removed. */
+function* gatherEvidence(runner: ExperimentRunner, damage: Damage, origin: DamageOrigin): Investigation<Attribution> {
+  const blamed = runner.all.filter((fault) => origin.subsets.some((subset) => subset.includes(fault)));
+  const aloneAndRemoved = blamed.flatMap((fault) => [[fault], without(runner.all, fault)]);
+  yield* runner.need(aloneAndRemoved, [OWN_SEED]);
+
+  const amountWith = (subset: Subset): DamageAmount => {
+    const run = runner.run(subset, OWN_SEED);
+    return { amount: amountOf(run, damage), total: amountOf(run, { ...damage, window: WHOLE_RUN }) };
+  };
+  const withoutAll = amountWith(NO_FAULTS);
+  const addedAlone = blamed.map((fault) => amountWith([fault]).amount - withoutAll.amount);
+  const withoutEach = blamed.map((fault) => ({ fault, ...amountWith(without(runner.all, fault)) }));
+  return { ...origin, damage, withoutAll, mostAlone: Math.max(0, ...addedAlone), without: withoutEach };
+}
+
+/** Step 2: gives each fault its causal effect, and looks for side effects of the faults that caused nothing. */
+function* classifyFaults(
+  runner: ExperimentRunner,
+  explanations: readonly Attribution[],
+  goal: Goal | undefined,
+): Investigation<FaultFinding[]> {
+  const blamedSubsets = explanations.flatMap(({ subsets }) => subsets);
+  // A start-up or a rollout can be measured only if the workload has one.
+  const kinds = DAMAGE_KINDS.filter((kind) => kind === goal || (kind !== 'start-up' && kind !== 'rollout'));
+
+  const findings: FaultFinding[] = [];
+  for (const fault of runner.all) {
+    const subsets = blamedSubsets.filter((subset) => subset.includes(fault));
+    if (subsets.some((subset) => subset.length === 1)) {
+      findings.push({ fault, effect: 'cause' });
+    } else if (subsets.length > 0) {
+      findings.push({ fault, effect: 'joint' });
+    } else {
+      const sideEffects = yield* findSideEffects(runner, fault, kinds);
+      findings.push({ fault, effect: 'none', ...sideEffects });
+    }
+  }
+  return findings;
+}
+
+function* findSideEffects(
+  runner: ExperimentRunner,
+  fault: number,
+  kinds: readonly DamageKind[],
+): Investigation<SideEffects> {
+  const otherFaults = without(runner.all, fault);
+  yield* runner.need([NO_FAULTS, [fault], otherFaults, runner.all], FIRST_SEEDS);
+  const background = runner.run(NO_FAULTS, OWN_SEED);
+  const limitUs = slowLimitUs(background);
+  const measures = kinds.flatMap((kind): readonly DamageWindow[] => {
+    const measure = { kind, window: WHOLE_RUN, limitUs };
+    return kind === 'wait' ? waitsOf(background).map((metric) => ({ ...measure, metric })) : [measure];
+  });
+
+  const alone = yield* worstDifference(runner, measures, { suspect: [fault], control: NO_FAULTS });
+  let adds: DamageDifference | undefined;
+  if (otherFaults.length > 0) {
+    adds = yield* worstDifference(runner, measures, { suspect: runner.all, control: otherFaults });
+  }
+  if (alone !== undefined || adds !== undefined) return { alone, adds };
+
+  // The fault does no harm. It may even help, so compare the other way round.
+  const prevents = yield* worstDifference(runner, measures, { suspect: otherFaults, control: runner.all });
+  return prevents?.isSignificant ? { prevents } : {};
+}
+
+type AmountPair = Omit<DamageDifference, 'measure' | 'isSignificant'>;
+
+/** Measures a damage in the run that is suspected to be worse, and in the other run. An amount that is not known is NaN. */
+function amountsOf(
+  measure: DamageWindow,
+  { worse, better }: { readonly worse: RunSummary; readonly better: RunSummary },
+): Omit<AmountPair, 'isOwnSeed'> {
+  return {
+    more: amountOf(worse, measure),
+    // A benchmark that has aborted early is not the faster one.
+    less: isWaitUnfinished(better, measure.metric) ? Number.NaN : amountOf(better, measure),
+    ...(isWaitUnfinished(worse, measure.metric) && { isLowerBound: true }),
+  };
+}
+
+/**
+ * Finds the worst kind of damage that is larger with the `suspect` faults than with the `control` faults.
+ *
+ * `measures` is sorted worst first. A significant difference is preferred to a worse one that may be chance.
+ */
+function* worstDifference(
+  runner: ExperimentRunner,
+  measures: readonly DamageWindow[],
+  { suspect, control }: { readonly suspect: Subset; readonly control: Subset },
+): Investigation<DamageDifference | undefined> {
+  let unconfirmed: DamageDifference | undefined;
+  for (const measure of measures) {
+    const compare = (seed: number): AmountPair => ({
+      ...amountsOf(measure, { worse: runner.run(suspect, seed), better: runner.run(control, seed) }),
+      isOwnSeed: seed === OWN_SEED,
+    });
+    const isWorse = (pair: AmountPair): boolean => exceeds(measure.kind, pair.more, pair.less);
+
+    // The first seeds have been run already. They settle the matter if they show nothing, or all show over twice as much.
+    const firstPairs = FIRST_SEEDS.map(compare);
+    if (!firstPairs.some(isWorse)) continue;
+    if (firstPairs.every((pair) => isWorse(pair) && pair.more > 2 * pair.less)) {
+      return { measure, ...compare(OWN_SEED), isSignificant: true };
+    }
+
+    // Otherwise pay for all seeds. Most of them must agree, and the damage must be new or its increase above noise.
+    yield* runner.need([suspect, control], ALL_SEEDS);
+    const pairs = ALL_SEEDS.map(compare);
+    const worsePairs = pairs.filter(isWorse);
+    const isNew = pairs.every((pair) => pair.less === 0);
+    const increases = pairs.map((pair) => pair.more - pair.less).filter((increase) => !Number.isNaN(increase));
+    const isAboveNoise = confidenceInterval(increases).ciLow > 0;
+    const isSignificant = worsePairs.length > pairs.length / 2 && (isNew || isAboveNoise);
+    const difference = { measure, ...worsePairs[0]!, isSignificant };
+    if (isSignificant) return difference;
+
+    // Keep it as a fallback if the control never has this damage, or the user's own run shows it and no seed contradicts.
+    const isContradicted = pairs.some((pair) => exceeds(measure.kind, pair.less, pair.more));
+    if (isNew || (difference.isOwnSeed && !isContradicted)) unconfirmed ??= difference;
+  }
+  return unconfirmed;
+}
+
+/** Step 3: finds the experiment closest to the original run in which `fault` hit a different member. */
+function findRetargeting(runner: ExperimentRunner, scenario: ResolvedScenario, fault: number): Retargeting | undefined {
+  const { target } = scenario.faults[fault]!;
+  const namesMember = scenario.cluster.members.some(({ name }) => name === target);
+  const isIncident = runner.injectedBy([fault]).length > 1;
+  if (namesMember || isIncident) return undefined;
+
+  const original = membersHit(runner, runner.all, fault);
+  const largestFirst = runner.tried.filter((subset) => subset.includes(fault)).sort((a, b) => b.length - a.length);
+  for (const subset of largestFirst) {
+    const hit = membersHit(runner, subset, fault);
+    // A repeating fault may be injected fewer times in an experiment. Compare the injections that both runs have,
+    // but always the first, so that a fault that was never injected counts as a change.
+    const comparable = original.slice(0, Math.max(1, hit.length));
+    const i = comparable.findIndex((member, k) => member !== hit[k]);
+    if (i >= 0) return { without: without(runner.all, ...subset), member: hit[i], insteadOf: original[i] };
+  }
+  return undefined;
+}
+
+/** Lists the member that each injection of `fault` hit in the run with `subset`; undefined where it found no target. */
+function membersHit(runner: ExperimentRunner, subset: Subset, fault: number): (string | undefined)[] {
+  // An experiment's scenario contains only the faults of its subset, so they are renumbered there.
+  const index = runner.injectedBy(subset).indexOf(fault);
+  const members: (string | undefined)[] = [];
+  for (const moment of runner.run(subset, OWN_SEED).moments) {
+    if (moment.kind === 'fault-struck' && moment.index === index) members.push(moment.member);
+    if (moment.kind === 'fault-missed' && moment.index === index) members.push(undefined);
+  }
+  return members;
+}

@@ -1,0 +1,17 @@
+import { PlugInCode } from '../plug-ins/load.js';
+import { jobHandler } from './job.js';
+import { findNonMajorityDecision, type QuorumsJob } from './majority-quorums.js';
+
+/**
+ * The worker of `inspectQuorums`. It loads the plug-in files, finds the chosen variant (a plug-in that changes Raft's decisions),
+ * and returns the name of a decision whose quorums are not plain majorities, if there is one.
+ */
+export default jobHandler(({ files, variant, voters }: QuorumsJob, { watchdog }) =>
+  new PlugInCode(files).forOneRun(watchdog, (loaded) =>
+    loaded
+      .flatMap(({ kind, object }) =>
+        kind === 'variant' && object.name === variant.name ? findNonMajorityDecision(object, variant, voters) : [],
+      )
+      .at(0),
+  ),
+);
