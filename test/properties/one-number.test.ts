@@ -147,7 +147,12 @@ function checkOutage(claims: Claims, text: string, stalls: readonly { fromUs: nu
 }
 
 /** The report's labels for some metrics. */
-const LABELS = { 'Write latency': 'put_latency', 'Request latency': 'wait', 'API call latency': 'api_latency' };
+const LABELS = {
+  'Write latency': 'put_latency',
+  'Put latency': 'put_latency',
+  'Request latency': 'wait',
+  'API call latency': 'api_latency',
+};
 const REQUEST_KINDS = { reads: ['lget', 'sget', 'list'], writes: ['put', 'txn', 'delete'] };
 const MAX_LABEL_LENGTH = 60;
 
@@ -168,6 +173,8 @@ function checkReportTables(claims: Claims, tables: readonly Table[]): void {
     // The distribution has a metric to agree with if all reads, or all writes, are of one kind.
     for (const [label, kinds] of Object.entries(REQUEST_KINDS)) {
       const [kind, ...others] = kinds.filter((each) => `${each}_latency_count` in claims.metrics);
+      if (label === 'writes' && others.length > 0 && labels.includes('Write latency'))
+        claims.contradictions.push('"Write latency" covers only some of the writes');
       if (kind === undefined || others.length > 0) continue;
       for (const [column, statistic] of Object.entries({ median: 'median', p99: 'p99', requests: 'count' })) {
         claims.check("the report's distribution", cell(label, column), `${kind}_latency_${statistic}`);
