@@ -56,7 +56,7 @@ export function resumableRuns(
       `--resume: ${join(folder, JOURNAL)} belongs to another sweep:\n${differing.map((line) => `  ${line}`).join('\n')}`,
       [
         'to resume it, use the same options and files as before',
-        `the same command without --resume${elsewhere} starts a new sweep, which reuses the cached runs`,
+        `the same command without --resume${elsewhere} starts a new sweep, which reuses the cached runs unless you pass --no-cache`,
       ].join('\n'),
     );
   }
