@@ -15,7 +15,7 @@ const causeOf = (scenario: object): string => explainRun(parsed(scenario), { cac
 
 /** The sentence about the mild fault. Its times have decimal points, which do not end it. */
 const CALLED_HARMLESS = /\bm2(?:[^.]|\.\d)* (?:is|are) harmless/;
-const WAITING_TIME = /_mean$|^(total|rollout|benchmark_total|benchmark_average)$/;
+const WAITING_TIME = /_mean$|^(total|rollout|benchmark_(\w+: )?(total|average))$/;
 
 /** The latencies and durations that the scenario's first fault doubles. */
 function doubledWaits(scenario: ShortScenario): readonly string[] {
@@ -90,8 +90,32 @@ describe('a fault that harms only one party', () => {
   });
 
   test('is not called harmless if it ends in the warm-up, in which no latency is measured', () => {
-    const workload = { kind: 'open-loop', operations: 'put', rate: '10/s' };
-    const cause = causeOf({ ...base, workload, 'warm-up': '3s', faults: [{ ...DELAY, delay: '20ms', for: '1s' }] });
+    const cause = causeOf({ ...watching('m2'), 'warm-up': '3s', faults: [{ ...DELAY, for: '1s' }] });
     expect(cause).toContain('shows no harm, but latency is not measured until the warm-up ends');
   });
+});
+
+test.each([
+  ['ends just after', { for: '2010ms' }],
+  ['repeats only within', { for: '1500ms', every: '20s' }],
+])('a delay that %s the warm-up is still blamed, and the mean says that it includes the warm-up', (_, timing) => {
+  const cause = causeOf({
+    name: 'warm-up',
+    cluster: { leader: 'm1' },
+    'warm-up': '3s',
+    workload: { kind: 'open-loop', operations: 'put', rate: '20/s' },
+    faults: [{ at: '1s', action: 'egress-delay', target: 'm1', delay: '40ms', ...timing }],
+    stop: { after: '6s' },
+  });
+  expect(cause).toMatch(/caused a higher latency\. Without it, the mean latency including the warm-up is/);
+});
+
+test('a fault that slows benchmark txn-mixed by half is not harmless', { tags: 'long' }, () => {
+  const cause = causeOf({
+    name: 'txn-mixed',
+    cluster: { leader: 'm1' },
+    workload: { kind: 'benchmark-txn-mixed', conns: 3, clients: 3, total: 1500 },
+    faults: [{ at: '10ms', action: 'egress-delay', target: 'm1', delay: '400us' }],
+  });
+  expect(cause).toMatch(/not harmless: with it, the benchmark duration is 1 s instead of 6\d\d ms/);
 });

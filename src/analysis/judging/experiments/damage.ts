@@ -28,7 +28,7 @@ import {
   valuesOrBounds,
 } from '../../../run/summary/summary.js';
 import { streamHarmsOf } from '../harm.js';
-import { meanLatencyUs, waitUsIn } from './waits.js';
+import { waitUsIn } from './waits.js';
 
 /** What to measure, and when. `amountOf` measures it in any run of the scenario. */
 export interface DamageWindow {
@@ -127,7 +127,12 @@ const KINDS = {
     minDifference: SECOND_US,
     isRelative: true,
   },
-  latency: { amount: meanLatencyUs, minDifference: 1000, isRelative: true },
+  // Unlike the metric, this mean includes the warm-up, in which a fault can do harm too.
+  latency: {
+    amount: ({ slices }) => sum(slices, ({ waitUs }) => waitUs) / Math.max(1, sum(slices, requestsIn)),
+    minDifference: 1000,
+    isRelative: true,
+  },
   'max-latency': {
     amount: ({ slices }) => max(slices, ({ longestUs }) => longestUs) ?? 0,
     minDifference: SECOND_US / 2,

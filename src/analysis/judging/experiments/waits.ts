@@ -9,19 +9,25 @@
  * `watch_event_latency_agents_mean` shows that harm.
  */
 
-import { sum } from 'd3-array';
 import { parseMetric } from '../../../run/measuring/metric-key.js';
 import { declarationOf, GOALS } from '../../../run/measuring/metrics.js';
-import { requestsIn } from '../../../run/summary/slices.js';
 import type { RunSummary } from '../../../run/summary/summary.js';
 
 /** The mean latency as etcd's tools print it. For `benchmark watch-latency`, no other metric covers the watch events. */
 const BENCHMARK_MEAN = 'benchmark_average';
 
+/** `benchmark txn-mixed` reports its duration and its mean latency twice, under names such as `benchmark_reads: total`. */
+export function mixedBenchmarkWait(
+  metric: string,
+): { readonly requests: string; readonly isDuration: boolean } | undefined {
+  const [, requests, value] = /^benchmark_(reads|writes): (total|average)$/.exec(metric) ?? [];
+  return requests === undefined ? undefined : { requests, isDuration: value === 'total' };
+}
+
 /** The names of the waits that a run has measured. The goals come first, since a run that has one is about that goal. */
 export function waitsOf({ metrics }: RunSummary): readonly string[] {
   const means = Object.keys(metrics).filter((name) => {
-    if (name === BENCHMARK_MEAN) return true;
+    if (name === BENCHMARK_MEAN || mixedBenchmarkWait(name) !== undefined) return true;
     const { isSpeed, headline } = declarationOf(name) ?? {};
     const { family, labels, statistic } = parseMetric(name);
     // A plug-in's `latency_put` looks like the latency of a stream, but may have any unit. Every stream also counts its errors.
@@ -33,19 +39,12 @@ export function waitsOf({ metrics }: RunSummary): readonly string[] {
 
 /** The length of a wait, µs. It is a lower bound if the run ended before its goal, and NaN if the run lacks the metric. */
 export function waitUsIn({ metrics, bounds }: RunSummary, metric: string): number {
-  const usPerUnit = declarationOf(metric)?.unit === 's' ? 1e6 : 1e3;
+  const isInSeconds = declarationOf(metric)?.unit === 's' || mixedBenchmarkWait(metric)?.isDuration;
+  const usPerUnit = isInSeconds ? 1e6 : 1e3;
   return (metrics[metric] ?? bounds?.[metric] ?? Number.NaN) * usPerUnit;
 }
 
 /** Whether the run ended before the wait did. @param metric undefined for a damage that is no wait */
 export function isWaitUnfinished({ bounds }: RunSummary, metric: string | undefined): boolean {
   return metric !== undefined && bounds?.[metric] !== undefined;
-}
-
-/** The mean latency of all requests, or of all API calls, µs. */
-export function meanLatencyUs({ metrics, slices }: RunSummary): number {
-  // The slices include the warm-up, so their mean would contradict the metric.
-  const measuredMs = metrics['wait_mean'];
-  if (metrics['warm_up'] && measuredMs !== undefined) return measuredMs * 1000;
-  return sum(slices, ({ waitUs }) => waitUs) / Math.max(1, sum(slices, requestsIn));
 }
