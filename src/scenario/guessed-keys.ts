@@ -44,7 +44,9 @@ const OTHER_NAMES: readonly { readonly keys: readonly string[]; readonly names: 
   { keys: ['operation'], names: 'op ops operations verb method command type kind' },
   { keys: ['rate', 'kind'], names: 'qps rps tps throughput opspersecond requestspersecond' },
   { keys: ['rate', 'operation'], names: 'qps rps tps throughput opspersecond requestspersecond' },
-  { keys: ['clients', 'kind'], names: 'threads workers users vus concurrency connections conns parallelism' },
+  { keys: ['clients', 'kind'], names: 'threads workers users vus concurrency parallelism' },
+  { keys: ['conns'], names: 'connections' },
+  { keys: ['connections'], names: 'conns' },
   { keys: ['callers'], names: 'clients threads workers users concurrency connections' },
   { keys: ['lget'], names: 'read reads get gets range' },
   { keys: ['put', 'lget'], names: 'write writes update updates set insert' },
@@ -104,12 +106,12 @@ const TRANSLATIONS: readonly (readonly [key: RegExp, translate: Translate])[] = 
     /^(?:read|write|get|put)s?(?:ratio|percent|percentage|pct|fraction|share|proportion)?$|^(?:rw|readwrite)ratio$/,
     readShare,
   ],
-  [/^corrupt/, corruption],
+  [/^corrupt(?!.*check)/, corruption],
   [/^(?:rtt|ping|roundtrip(?:time)?)$/, roundTrip],
   [/^(?:until|end|ends|endat|endtime|stop|stopat)$/, faultEnd],
   [/^(?:name|id|label|title|description|comment|note)$/, faultLabel],
   [/^consistency$|^(?:serializ|lineariz)able$/, consistency],
-  [/^(?:key)?distribution$|^zipf|^hotkeys$/, keyDistribution],
+  [/^(?:key)?distribution$|^zipf|^hotkeys$/, distribution],
   [/^(?:metrics|outputs?|report|format)$/, outputChoice],
 ];
 
@@ -153,13 +155,31 @@ function consistency({ path, data }: UnknownKey, value: unknown): Translation | 
     typeof value === 'boolean'
       ? value === bareKey(path).startsWith('s')
       : /^s(?:erial|$)/i.test(typeof value === 'string' ? value : '');
+  const operations = withReadsAs(isSerializable ? 'sget' : 'lget', valueAt(data, OPERATIONS));
   return {
     hint: 'the operation decides that: lget is a linearizable read, and sget a serializable one',
-    examples: [{ path: OPERATIONS, value: isSerializable ? 'sget' : 'lget' }],
+    examples: operations === undefined ? [] : [{ path: OPERATIONS, value: operations }],
   };
 }
 
-function keyDistribution({ known }: UnknownKey): Translation | undefined {
+/** The user's operations, with all reads changed to one kind; undefined if they have no reads. */
+function withReadsAs(read: 'lget' | 'sget', operations: unknown): unknown {
+  const isRead = (name: unknown): boolean => name === 'lget' || name === 'sget';
+  if (!isMap(operations)) return operations === undefined || isRead(operations) ? read : undefined;
+  const entries = Object.entries(operations);
+  const weights = entries.filter(([name]) => isRead(name)).map(([, weight]) => weight);
+  if (weights.length === 0 || !weights.every((weight) => typeof weight === 'number')) return undefined;
+  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  return Object.fromEntries(entries.map(([name, weight]) => (isRead(name) ? [read, total] : [name, weight])));
+}
+
+/** A distribution is about arrival times or about keys. Its value tells which. */
+function distribution({ path, known }: UnknownKey, value: unknown): Translation | undefined {
+  if (typeof value === 'string' && /^(?:poisson|exponential|even|constant|fixed)$/i.test(value)) {
+    if (!known.includes('arrivals')) return undefined;
+    const arrivals = /^(?:poisson|exponential)$/i.test(value) ? 'poisson' : 'even';
+    return { hint: 'did you mean arrivals?', examples: [{ path: path.with(-1, 'arrivals'), value: arrivals }] };
+  }
   if (!known.includes('key-space')) return undefined;
   return { hint: 'all keys are equally likely; to send more requests to each, lower key-space', examples: [] };
 }
@@ -184,11 +204,12 @@ function netemPath({ path, known }: UnknownKey): KeyPath | undefined {
 
 function corruption(unknown: UnknownKey, value: unknown): Translation | undefined {
   const netem = netemPath(unknown);
-  if (netem === undefined) return undefined;
+  const corrupted = numberOf('ratio', value);
+  if (netem === undefined || corrupted === undefined) return undefined;
   const hint = 'TCP discards a corrupted packet, so add this share to loss instead';
   const path = [...netem, 'loss'];
-  const [corrupted, lost] = [numberOf('ratio', value), numberOf('ratio', valueAt(unknown.data, path) ?? 0)];
-  if (corrupted === undefined || lost === undefined) return { hint, examples: [] };
+  const lost = numberOf('ratio', valueAt(unknown.data, path) ?? 0);
+  if (lost === undefined) return { hint, examples: [] };
   // netem corrupts only the packets that it has not lost.
   const percent = Number((100 * (lost + (1 - lost) * corrupted)).toPrecision(4));
   return { hint, examples: [{ path, value: `${percent}%` }] };

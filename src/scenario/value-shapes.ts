@@ -25,7 +25,7 @@ export function settingByShape({ path, data }: UnknownKey): SettingExample | und
   if (faults.every((fault) => fault !== undefined)) return { path: ['faults'], value: faults };
   const accepting = onlySettingFor(value);
   if (accepting !== undefined) return accepting;
-  const workload = items.length === 1 ? asWorkload(items[0]!) : undefined;
+  const workload = items.length === 1 ? asWorkload(items[0]!, data) : undefined;
   return workload && { path: ['workload'], value: workload };
 }
 
@@ -53,28 +53,28 @@ function asFault(item: Written, key: string): Written | undefined {
   return 'at' in item && 'target' in fault ? fault : undefined;
 }
 
-/** The workload that a map names as its kind, or else the first that has all of the map's keys as options. */
-function asWorkload(item: Written): Written | undefined {
+/** The workload that a map names as its kind, or else, if the file has none, the first that has all of the map's keys. */
+function asWorkload(item: Written, data: unknown): Written | undefined {
   const inWordsOf = ({ options = {} }: Choice): Written => withOurKeys(item, ['kind', ...Object.keys(options)]);
   const hasAllKeys = (choice: Choice): boolean =>
     Object.keys(inWordsOf(choice)).every((key) => Object.hasOwn(choice.options ?? {}, key));
   const { workloads } = SHIPPED_CHOICES;
   const named = workloads.find((choice) => inWordsOf(choice)['kind'] === choice.name);
-  const choice = named ?? (Object.keys(item).length > 0 ? workloads.find(hasAllKeys) : undefined);
+  const mayBeUnnamed = Object.keys(item).length > 0 && valueAt(data, ['workload']) === undefined;
+  const choice = named ?? (mayBeUnnamed ? workloads.find(hasAllKeys) : undefined);
   return choice && { kind: choice.name, ...requiredOptions(choice.options), ...inWordsOf(choice) };
 }
 
-/** The one section, or else the one key of a section, that accepts the value as it is. */
+/** The one section, or else the one key of a section, that accepts the value as it is. For a key, no deeper setting may accept it too. */
 function onlySettingFor(value: unknown): SettingExample | undefined {
   if (Object.keys(Object(value)).length === 0) return undefined;
   const accepting = allOptions({}, SHIPPED_CHOICES).filter(({ path, type }) => {
     // These types accept keys of any name, which proves nothing.
     const takesAnyKey =
       ['names', 'balancer', 'anything'].includes(type.type) || (type.type === 'map' && type.others !== undefined);
-    return path.length <= 2 && path[0] !== 'sweep' && !takesAnyKey && readValue(type, value).problems.length === 0;
+    return path[0] !== 'sweep' && !takesAnyKey && readValue(type, value).problems.length === 0;
   });
-  const [only, ...others] = accepting.filter(({ path }) =>
-    accepting.every((other) => other.path.length >= path.length),
-  );
-  return only !== undefined && others.length === 0 ? { path: only.path, value } : undefined;
+  const sections = accepting.filter(({ path }) => path.length === 1);
+  const [only, ...others] = sections.length > 0 ? sections : accepting;
+  return only !== undefined && only.path.length <= 2 && others.length === 0 ? { path: only.path, value } : undefined;
 }

@@ -148,6 +148,52 @@ test.each([
   expect(errors.map((error) => error.hint)).toEqual([hint]);
 });
 
+/** The error for the unknown key in a scenario that has these keys, and an open-loop workload unless they name another. */
+function unknownKeyError(text: string): ScenarioError {
+  return errorsOf({ name: 'a', stop: { after: '9s' }, workload: parse(LOAD), ...parse(text) }).find(isUnknownKey)!;
+}
+
+test.each([
+  ['network: { egress: { delay: 5ms } }', 'network.members.egress'],
+  ['netem: { delay: 5ms }', 'network.members.egress'],
+  ['latency: { delay: 5ms }', 'network.members.egress'],
+  ['egress: { rate: 10Mbit }', 'network.members.egress'],
+  ['nodes: { count: 5 }', 'cluster.members'],
+  ['members: { count: 5 }', 'cluster.members'],
+  ['retries: { count: 3 }', 'retr'],
+  ['netwrok: { delay: 5ms }', 'network'],
+])("the hint for %s follows the key's name, not the value's shape", (text, setting) => {
+  const { hint } = unknownKeyError(text);
+  expect(hint).toContain(setting);
+  expect(hint).not.toMatch(/hedging|workload\?/);
+});
+
+test.each([
+  ['kind: benchmark-put, connections: 2', 'did you mean conns?'],
+  ['kind: closed-loop, conns: 2', 'did you mean connections?'],
+  ['kind: open-loop, rate: 5/s, distribution: poisson', 'did you mean arrivals?'],
+  ['kind: open-loop, rate: 5/s, distribution: zipfian', 'lower key-space'],
+])('the hint for the workload { %s } says %j', (keys, words) => {
+  expect(unknownKeyError(`workload: { ${keys} }`).hint).toContain(words);
+});
+
+test.each([
+  ['{ put: 3, lget: 7 }', ['operations: { put: 3, sget: 7 }']],
+  ['{ sget: 1, put: 3, lget: 7 }', ['operations: { sget: 8, put: 3 }']],
+  ['lget', ['operations: sget']],
+  ['put', []],
+])('the hint for serializable reads changes only the reads in %s', (operations, lines) => {
+  const text = `workload: { kind: open-loop, rate: 5/s, operations: ${operations}, consistency: serializable }`;
+  expect(unknownKeyError(text).examples ?? []).toEqual(lines);
+});
+
+test.each(['corruptCheck: true', 'corrupt-check-time: 0', 'corrupt: m1'])(
+  'the hint for %s is not about packets',
+  (text) => {
+    expect(unknownKeyError(text).hint).not.toContain('packet');
+  },
+);
+
 test.each([
   ['readRatio', '0.1,0.9', 'workload.operations={ lget: 10, put: 90 },{ lget: 90, put: 10 }'],
   ['ping', '10ms,30ms', 'network.members.egress.delay=5ms,15ms'],
