@@ -66,9 +66,8 @@ function matchToMembers({ source }: RttTable, { members, parsedInputs }: Cluster
   const trips = [...new Map(all.map((trip) => [`${trip.line} ${trip.to}`, trip])).values()];
   const names = membersByTableName(trips, members);
   const memberOf = (name: string): string => names.members.get(name)!.name;
-  const between = trips.filter(({ from, to }) => names.members.has(from) && names.members.has(to));
 
-  const byPair = groupBy(between, ({ from, to }) => [memberOf(from), memberOf(to)].sort().join(' '));
+  const byPair = groupBy(names.trips, ({ from, to }) => [memberOf(from), memberOf(to)].sort().join(' '));
   const pairs = [...byPair.values()].map((values): MemberPair => {
     const first = values[0]!;
     // Names that fit a member equally well may be different hosts, so their values are not mixed.
@@ -154,6 +153,10 @@ function nameWarnings(
     (rivals) =>
       `${source}: ${listOf(rivals)} fit ${names.members.get(rivals[0]!)!.name} equally well; for each pair, the first counts`,
   );
+  for (const name of names.standIns)
+    warnings.push(
+      `${source}: ${name} counts as ${names.members.get(name)!.name} for the pairs that have no closer name`,
+    );
   const unknown = names.all.filter((name) => !names.members.has(name));
   if (unknown.length > 0) warnings.push(`left out ${listOf(unknown)} of ${source}; the members are ${known}`);
   return warnings;

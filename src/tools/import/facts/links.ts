@@ -10,14 +10,12 @@ import { groupBy } from '../../../engine/index.js';
 import { durationText } from '../../../words/duration.js';
 import { type Annotated, assumed, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
+import { inputsOfKind, LOCAL_US, type ParsedInput } from '../parsed-input.js';
 import { initialMembers } from '../settings/initial-cluster.js';
 import { sharedMachineEvidence } from './machine.js';
 import { PROBE } from './probes.js';
 import { PROBE_OVERHEAD_US, type ProbedTrips, probedRoundTrips, probedUs } from './round-trips.js';
 
-/** RTTs below this are within one site, and the base latency covers them. */
-const LOCAL_US = 400;
 /** On one machine, this much of a probe may be a wait for a core. */
 const ONE_MACHINE_US = 3000;
 /** Two measurements of the same link differ by this share. */

@@ -94,9 +94,12 @@ const AFTER_TIME_WORD = new RegExp(
   String.raw`(?<![a-z])(?:${TIME_WORD}|${STATISTIC})(?: (?:are|is|given|measured|matrix|table))*[-\s:=,;_.]+(?:in[ _])?$`,
   'i',
 );
-/** Such as "over 60", "ten" or "not". The 50 in `p50` is no number. */
+/** Such as "over 60", "30-", "every" or "not". The 50 in `p50` is no number. */
 const AFTER_NUMBER_OR_NEGATION =
-  /(?<![\w.])(?:\d[\d.,]*|two|three|five|ten|thirty|sixty|few|several|per|not(?: in)?)\s+$/i;
+  /(?<![\w.])(?:\d[\d.,]*|two|three|five|ten|thirty|sixty|few|several|per|every|not(?: in)?)(?:\s+|-)$/i;
+/** The "probe/" of a rate such as "probe/sec". In `RTT/s`, the slash introduces the unit. */
+const AFTER_COUNTED_THING = new RegExp(String.raw`\w/(?<!(?:${TIME_WORD}|${STATISTIC})/)$`, 'i');
+const BEFORE_PRECISION = /^[- ](?:precision|resolution|accuracy|granularity)/i;
 /** Another time that a caption may describe, as in "interval in seconds". */
 const AFTER_OTHER_TIME =
   /(?<![a-z])(?:interval|duration|timeout|period|window|uptime|elapsed|timestamps?|jitter)[\s:=_([]*(?:in )?$/i;
@@ -117,7 +120,8 @@ interface WordInText {
 /** How surely a word that is spelled like a unit is the table's unit; undefined if it is not. */
 function evidenceOf(found: WordInText, caption: Caption): UnitMention['evidence'] | undefined {
   const { before, word, after } = found;
-  if (AFTER_NUMBER_OR_NEGATION.test(before)) return undefined;
+  const isRate = unitCalled(word) === 'seconds' && AFTER_COUNTED_THING.test(before);
+  if (isRate || AFTER_NUMBER_OR_NEGATION.test(before) || BEFORE_PRECISION.test(after)) return undefined;
   const standsAlone = /(?:^|[\s([_,/])$/.test(before) && /^(?:$|[\s)\],;.:])/.test(after);
   const isLone = caption.takesLoneUnit && SHORT_UNIT.test(word) && standsAlone;
   const isPlaced = isInPlaceOfUnit(found, caption, isLone);
@@ -138,13 +142,15 @@ function evidenceOf(found: WordInText, caption: Caption): UnitMention['evidence'
 /** These spellings are also a pronoun or a region, a namespace, and a plural ending. */
 const AMBIGUOUS_UNIT = /^[un]?s$/i;
 
-/** Whether a word is where people write units: in brackets, in a column's name, or after words such as "RTT in". */
+/** Whether a word is where people write units: alone in brackets, in a column's name, or after words such as "RTT in". */
 function isInPlaceOfUnit({ before, word, after }: WordInText, { kind }: Caption, isLone: boolean): boolean {
   const isInColumnName = kind === 'heading' || COLUMN_NAMES.test(before);
   // Elsewhere, `..._time_seconds` is the name of the metric that the numbers were computed from.
   const isInMetricName = before.endsWith('_') && !isInColumnName && !/^[#\s]*\w+$/.test(before);
   const isIntroduced = AFTER_TIME_WORD.test(before) && !isInMetricName;
-  if (!AMBIGUOUS_UNIT.test(word)) return isIntroduced || isInColumnName || /[([][^)\]]*$/.test(before);
+  // Such as "(seconds)" or "(p50, in seconds)", but not "(taken seconds later)".
+  const isItemInBrackets = /[([](?:[^)\]]*[,;])? ?(?:in )?$/i.test(before) && /^ ?[)\],;]/.test(after);
+  if (!AMBIGUOUS_UNIT.test(word)) return isIntroduced || isInColumnName || isItemInBrackets;
 
   const isPlural = word === 's' && /[a-z]\($/i.test(before);
   if (isPlural || !ENDS_UNIT.test(after)) return false;
@@ -176,7 +182,7 @@ export function directionStatedIn(captions: readonly Caption[]): Stated<Directio
   return { value: best?.named, warnings: [{ line: other.caption.line, text }] };
 }
 
-const ROUND_TRIP = String.raw`(?:\brtts?\b|round.?trips?|two.?way)`;
+const ROUND_TRIP = String.raw`(?:\b(?:rtt|ping)s?\b|round.?trips?|two.?way)`;
 const ONE_WAY = String.raw`(?:\b(?:one|1).?way\b|\bowd\b|unidirectional)`;
 const DELAY = '(?:delays?|latenc(?:y|ies)|times?)';
 const HALF_OF_RTT = new RegExp(`half[- ](?:of )?(?:the |an? )?${ROUND_TRIP}|${ROUND_TRIP} ?/ ?2`, 'gi');
@@ -190,6 +196,10 @@ const ONE_WAY_DELAY = new RegExp(
   String.raw`${ONE_WAY}[- ](?:(?!only)[\w-]+ )?${DELAY}\b|${DELAY}(?: in \S+| ?[([]\S+?)?[-\s:,([]+${ONE_WAY}(?! only)|\bowd\b`,
   'i',
 );
+/** Arithmetic on the one-way delays. */
+const COMPUTED = /\b(?:doubled|summed|added|times two|half)\b|[x×*] ?2\b/i;
+/** A one-way delay that was a condition of the measurement, as in "with 15 ms one-way delay". */
+const INJECTED = /\b(?:inject|adding)|(?<![\w.])\d[\d.,]* ?(?:[nmuµμ]?s(?:ecs?)?\b|milli|micro)/i;
 
 /** The directions that a caption mentions, and the one that it clearly names as the table's. */
 function directionsIn({ kind, text }: Caption): {
@@ -204,8 +214,9 @@ function directionsIn({ kind, text }: Caption): {
     return hasRoundTrip ? { named: 'round-trip', mentioned: ['round-trip'] } : { mentioned: [] };
   if (hasRoundTrip) return { mentioned: ['round-trip', 'one-way'] };
 
-  // A heading needs no noun, as in `one_way_ms`. A title that speaks of arithmetic may describe what was done to the delays.
+  // A heading needs no noun, as in `one_way_ms`.
   const isNamed = kind === 'heading' ? hasOneWay : ONE_WAY_DELAY.test(words);
-  const isComputed = /\b(?:doubled|summed|added|times two)\b|[x×*] ?2\b/i.test(words);
-  return isNamed && !isComputed ? { named: 'one-way', mentioned: ['one-way'] } : { mentioned: ['one-way'] };
+  return isNamed && !COMPUTED.test(words) && !INJECTED.test(words)
+    ? { named: 'one-way', mentioned: ['one-way'] }
+    : { mentioned: ['one-way'] };
 }

@@ -14,8 +14,8 @@ export interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
   /** As it is written; undefined if the table has no time for this pair. */
   readonly time: string | undefined;
   readonly line: number;
-  /** A label in its row, such as `max`. */
-  readonly statistic?: string | undefined;
+  /** The other texts in its row, such as `max` or `backup`. */
+  readonly label?: string | undefined;
 }
 
 /** A table whose layout is known. */
@@ -40,12 +40,13 @@ export function tableInputs(
   const bareUnit = unit.value ?? 'ms';
 
   // A remark between two rows begins another list, unless it is a row that was commented out.
-  const dividers = captions.filter(({ kind, text }) => kind === 'remark' && !/[,; ] ?\d+(?:[.,]\d+)?$/.test(text));
+  const names = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))].map(spacedWords);
+  const dividers = captions.filter(({ kind, text }) => kind === 'remark' && !isCommentedOutRow(text, names));
   const dividerLines = dividers.map(({ line }) => line).sort((a, b) => a - b);
   const timed = pairs.filter(({ time }) => time !== undefined);
-  const trips = timed.map(({ from, to, time, line, statistic = '' }): RoundTrip => {
+  const trips = timed.map(({ from, to, time, line, label = '' }): RoundTrip => {
     const us = timeUs(time, US_PER_UNIT[bareUnit])! * (direction.value === 'one-way' ? 2 : 1);
-    return { kind: 'round-trip', source, from, to, us, line, list: `${bisectLeft(dividerLines, line)} ${statistic}` };
+    return { kind: 'round-trip', source, from, to, us, line, list: `${bisectLeft(dividerLines, line)} ${label}` };
   });
 
   // The captions' unit only matters to numbers that have none of their own.
@@ -71,6 +72,16 @@ export function tableInputs(
 
 const MAX_CAPTIONS = 200;
 const MAX_CAPTION_LENGTH = 500;
+
+/** `#East-US,m1` becomes ` East US m1 `, so that whole words can be searched for. */
+const spacedWords = (text: string): string => ` ${text} `.replace(/[^\p{L}\d]+/gu, ' ');
+
+/** Whether a text is a comment with two of the table's names and a number. @param names as `spacedWords` writes them */
+function isCommentedOutRow(text: string, names: readonly string[]): boolean {
+  if (!/^#.*[,; ]\d/.test(text)) return false;
+  const words = spacedWords(text);
+  return names.filter((name) => words.includes(name)).length === 2;
+}
 
 /** Real networks have RTTs within these bounds, so a median outside them suggests the wrong unit. */
 const LIKELY_RTT_US = { min: 100, max: 2e6 };

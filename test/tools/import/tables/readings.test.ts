@@ -50,7 +50,15 @@ describe('the unit and the direction of a table', () => {
     ['# RTT in microseconds', US],
     ['# all values in µs', US],
     ['# between the members [ns]', NS],
+    ['# between the members (p50, microseconds)', US],
+    ['RTT/sec', S],
     // Words that only look like units.
+    ['Latency (60-sec average)', MS],
+    ['# Ping (1 probe/sec)', MS],
+    ['Ping (1 probe/sec)', MS],
+    ['Ping (one probe every sec)', MS],
+    ['Ping RTT (microsecond precision)', MS],
+    ['from,to,30-sec avg (ms)', MS],
     ['RTT between our US sites', MS],
     ['Latency in US regions', MS],
     ['Ping averages over 60 s', MS],
@@ -98,6 +106,14 @@ describe('the unit and the direction of a table', () => {
     ['One-way delays\nfrom,to,rtt', MS, /^rtt.csv:1: "One-way delays" .* read as RTTs/],
     ['RTT\nfrom,to,one-way delay', HALF, /^rtt.csv:1: "RTT" .* read as one-way delays/],
     ['RTT in ms\nfrom,to,rtt_us', US, /^rtt.csv:1: "RTT in ms" mentions ms, but .* read in µs/],
+    ['Ping with 15 ms one-way delay injected', MS, /may mean one-way delays, but .* read as RTTs/],
+    ['Ping times (one-way delay is half)', MS, /may mean one-way delays, but .* read as RTTs/],
+    ['One-way delay test\nfrom,to,ping (ms)', MS, /may mean one-way delays, but .* read as RTTs/],
+    ['With a one-way delay of 15ms', MS, /may mean one-way delays, but .* read as RTTs/],
+    ['After adding one-way delay', MS, /may mean one-way delays, but .* read as RTTs/],
+    ['Latencies (one-way delay is half)', MS, /may mean one-way delays, but .* read as RTTs/],
+    ['# source: Prometheus (etcd_network_peer_round_trip_time_seconds)', MS, /mentions seconds, but .* read in ms/],
+    ['Latency (taken seconds after the restart)', MS, /mentions seconds, but .* read in ms/],
     ['# we count microseconds', MS, /mentions µs, but .* read in ms/],
     ['# etcd_network_peer_round_trip_time_seconds * 1000', MS, /mentions seconds, but .* read in ms/],
     ['# RTT in seconds, converted to ms', MS, /mentions seconds, but .* read in ms/],
@@ -184,8 +200,41 @@ West US 3,40,58,50,20,`;
   test.each([
     ['with and without its domain', 'm1,m2,30\nm1.example.org,m3,50\nm2,m3,40'],
     ['by a prefix and by its address', 'm1-eth0,m2,30\nm3,192.0.2.1,50\nm2,m3,40'],
+    [
+      'twice in a self-ping',
+      'm1,m1.example.org,0.05\nm1,m2.example.org,30\nm1,m3.example.org,50\nm3,m2.example.org,40\nm2,m2.example.org,0.05',
+    ],
+    [
+      'differently in each column',
+      'm1,m2-peer,30\nm2,m1-peer,30\nm1,m3-peer,50\nm3,m1-peer,50\nm2,m3-peer,40\nm3,m2-peer,40',
+    ],
   ])('a table may name one member %s', (_, table) => {
     expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
+  });
+
+  test('a member keeps its rows if it pings its own address', () => {
+    const names = ['m1.example.org', 'm2.example.org', 'm3.example.org'];
+    expect(importTable(pairs('m1,192.0.2.1,0.05'), names)).toMatchObject({ rttsMs: RTTS, warnings: [] });
+  });
+
+  test('a looser name counts, with a warning, for the pairs that the closer name lacks', () => {
+    expect(importTable('m1-eth0,m2,99\nm1-eth0,m3,50\nm1,m2,30\nm2,m3,40')).toMatchObject({
+      rttsMs: RTTS,
+      warnings: ['rtt.csv: m1-eth0 counts as m1 for the pairs that have no closer name'],
+    });
+  });
+
+  test('a pair of looser names yields to a pair of closer names', () => {
+    const { rttsMs, warnings } = importTable(pairs('m1-old,m2-old,99'));
+    expect(rttsMs).toEqual(RTTS);
+    expect(warnings).toEqual([expect.stringContaining('left out m1-old, m2-old')]);
+  });
+
+  test('a region does not fill in for a region with another number', () => {
+    const table = 'East US 2,Central US,30\nEast US,West US 3,58\nCentral US,West US 3,40';
+    const { rttsMs, warnings } = importTable(table, ['east-us-2', 'central-us', 'west-us-3']);
+    expect(rttsMs).toEqual([30, 0, 40]);
+    expect(warnings).toContainEqual(expect.stringContaining('left out East-US of'));
   });
 
   test('two names with an RTT between them are not one member', () => {
@@ -205,6 +254,13 @@ describe('repeated pairs', () => {
 
   test('in one list give their median', () => {
     expect(importTable(series(44, 30, 29, 30, 31))).toMatchObject({ rttsMs: RTTS, warnings: [] });
+  });
+
+  test.each([
+    ['a row is commented out', 'm1,m2,29\n# m1,m2,99\nm1,m2,31'],
+    ['the rows have timestamps', 'm1,m2,29,Jan 3 10:00\nm1,m2,31,Jan 3 10:01'],
+  ])('are one list if %s', (_, rows) => {
+    expect(importTable(`${rows}\nm1,m3,50\nm2,m3,40`)).toMatchObject({ rttsMs: RTTS, warnings: [] });
   });
 
   test('with a wide spread cause a warning', () => {
@@ -228,6 +284,10 @@ describe('repeated pairs', () => {
     ['a matrix of maxima', `${matrix('mean')}\n${matrix('max', 1.1)}`, 7],
     ['a list below another title', pairs('Mean') + pairs('Maxima', 1.1), 6],
     ['a list below another comment', pairs('# mean') + pairs('# max', 1.1), 6],
+    ['a list of another year', pairs('RTT March 2024') + pairs('RTT March 2023', 1.1), 6],
+    ['a list whose title ends in a number', pairs('Ping avg, day 1') + pairs('Ping max, day 1', 1.1), 6],
+    ['a list whose comment ends in a number', pairs('# day 1') + pairs('# m1, m2 and m3 on day 2', 1.1), 6],
+    ['rows with another label', 'm1,m2,30,primary\nm1,m2,36,backup\nm1,m3,50,primary\nm2,m3,40,primary', 2],
     ['rows of another statistic', 'm1,m2,avg,30\nm1,m2,max,36\nm1,m3,avg,50\nm2,m3,avg,40', 2],
   ])('in %s are left out with a warning', (_, table, line) => {
     const { rttsMs, warnings } = importTable(table);
@@ -251,6 +311,13 @@ describe('a second matrix', () => {
     expect(rttsMs).toEqual(RTTS);
     expect(warnings).toEqual([expect.stringMatching(/^rtt.csv:6: left out a second table/)]);
   });
+
+  test.each(['region,eu-west-1,us-east-1,us-west-2', ',192.0.2.1,192.0.2.2,192.0.2.3'])(
+    'does not begin at the row %s directly below the header',
+    (row) => {
+      expect(importTable(matrix('ms').replace('\n', `\n${row}\n`))).toMatchObject({ rttsMs: RTTS, warnings: [] });
+    },
+  );
 
   test('is left out if it names no member', () => {
     expect(importTable(`${PARTIAL}ms,x1,x2\nx1,-,2\nx2,2,-`).rttsMs).toEqual([30, 0, 0]);
