@@ -70,9 +70,9 @@ export function keyByOtherName(unknown: UnknownKey): string | undefined {
 
 function keysByOtherName({ path, data, known }: UnknownKey): readonly string[] {
   const value = valueAt(data, path);
-  // None of these keys takes a size, so `size: 1GB` is not the number of members.
-  if (/^[\d.]+ ?[kKMGT]i?B$/.test(typeof value === 'string' ? value : '')) return [];
   const key = bareKey(path);
+  // `size: 1GB` is not the number of members.
+  if (key === 'size' && /^[\d.]+ ?[kKMGT]i?B$/.test(typeof value === 'string' ? value : '')) return [];
   const entries = OTHER_NAMES.filter(
     ({ keys, names }) => names.split(' ').includes(key) && keys.every((each) => known.includes(each)),
   );

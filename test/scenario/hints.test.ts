@@ -170,6 +170,7 @@ test.each([
 
 test.each([
   ['kind: benchmark-put, connections: 2', 'did you mean conns?'],
+  ['kind: open-loop, rate: 5/s, type: 1GB', 'kind, which is already set'],
   ['kind: closed-loop, conns: 2', 'did you mean connections?'],
   ['kind: open-loop, rate: 5/s, distribution: poisson', 'did you mean arrivals?'],
   ['kind: open-loop, rate: 5/s, distribution: zipfian', 'lower key-space'],
