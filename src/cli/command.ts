@@ -42,7 +42,7 @@ export function requireOtherFlag(flag: string, given: boolean, other: string, ot
 export type OptionsOf<NewCommand extends () => { opts(): unknown }> = ReturnType<ReturnType<NewCommand>['opts']>;
 
 /**
- * An action that is loaded when its command runs, so that help is quick.
+ * An action that is loaded when its command runs, so that help is quick. While it runs, each plug-in file is inspected only once.
  *
  * @param load a module whose default export carries out the command
  */
@@ -50,5 +50,9 @@ export function lazyAction<Args extends unknown[]>(
   session: Session,
   load: () => Promise<{ default(session: Session, ...args: Args): Promise<void> }>,
 ): (...args: Args) => Promise<void> {
-  return async (...args) => (await load()).default(session, ...args);
+  return async (...args) => {
+    const action = await load();
+    const { withCommandInspections } = await import('../host/jobs/command-inspections.js');
+    await withCommandInspections(() => action.default(session, ...args));
+  };
 }

@@ -1,9 +1,9 @@
 /* Writes output to targets that cannot be replaced by a rename: pipes, devices, sockets and open file descriptors. */
 
 import { constants, fstatSync, openSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { Socket } from 'node:net';
-import type { Readable, Writable } from 'node:stream';
+import type { Writable } from 'node:stream';
 import { printStderr } from './output.js';
 
 /** What a file holds. Large texts come in pieces, which are made as they are written. */
@@ -14,13 +14,8 @@ const POLL_INTERVAL_MS = 20;
 /** Delay before warning that the pipe has no reader. */
 const WARN_AFTER_MS = 2000;
 
-function piecesOf<Pieces>(content: string | Uint8Array | Pieces): Pieces | (string | Uint8Array)[] {
+function piecesOf(content: FileContent): Iterable<string | Uint8Array> {
   return typeof content === 'string' || content instanceof Uint8Array ? [content] : content;
-}
-
-/** Writes to an open file. Node's `writeFile` takes pieces too, but the replacement in Yarn's Plug'n'Play does not. */
-export async function writePieces(file: FileHandle, content: FileContent | Readable): Promise<void> {
-  for await (const piece of piecesOf(content)) await file.writeFile(piece);
 }
 
 /** Writes into a pipe or device that has a path. A reader that closes it early is not an error. */
@@ -34,7 +29,7 @@ export async function writeInto(path: string, isPipe: boolean, content: FileCont
   // Without O_CREAT, which Linux refuses for somebody else's device in a folder such as /tmp.
   const file = await open(path, constants.O_WRONLY);
   try {
-    await writePieces(file, content);
+    for (const piece of piecesOf(content)) await file.writeFile(piece);
   } finally {
     await file.close();
   }
