@@ -47,7 +47,7 @@ test("with colours, failures are red, and a verdict's first sentence is bold", a
   vi.stubEnv('NO_COLOR', '');
   vi.stubEnv('FORCE_COLOR', '1');
   const { stdout, stderr } = await invoke('run', 'hello', '--expect', 'errors > 0', '--expect', 'errors = 0');
-  expect(stdout).toContain('\u001b[1mObserved: A request takes 46 ms.\u001b[22m 32 ms');
+  expect(stdout).toContain('\u001b[1mObserved: A request takes 46 ms.\u001b[22m The median write');
   expect(stderr).toContain('\u001b[31mfailed: errors > 0\u001b[39m\n');
   expect(stderr).toContain('\npassed: errors = 0\n');
   expect(stderr).toContain('\u001b[31mAssertions: 1 failed');

@@ -90,7 +90,13 @@ describe('a fault that harms only one party', () => {
   });
 
   test('is not called harmless if it ends in the warm-up, in which no latency is measured', () => {
-    const cause = causeOf({ ...watching('m2'), 'warm-up': '3s', faults: [{ ...DELAY, for: '1s' }] });
+    const cause = causeOf({
+      ...base,
+      client: { endpoints: ['m1'] },
+      workload: { kind: 'open-loop', operations: 'put', rate: '10/s' },
+      'warm-up': '3s',
+      faults: [{ ...DELAY, for: '1s' }],
+    });
     expect(cause).toContain('shows no harm, but latency is not measured until the warm-up ends');
   });
 });
