@@ -97,8 +97,9 @@ const AFTER_TIME_WORD = new RegExp(
 /** Such as "over 60", "30-", "every" or "not". The 50 in `p50` is no number. */
 const AFTER_NUMBER_OR_NEGATION =
   /(?<![\w.])(?:\d[\d.,]*|two|three|five|ten|thirty|sixty|few|several|per|every|not(?: in)?)(?:\s+|-)$/i;
-/** The "probe/" of a rate such as "probe/sec". In `RTT/s`, the slash introduces the unit. */
-const AFTER_COUNTED_THING = new RegExp(String.raw`\w/(?<!(?:${TIME_WORD}|${STATISTIC})/)$`, 'i');
+/** The beginning of a rate such as "1 probe/sec". In `RTT/s` and `duration/s`, the slash introduces the unit. */
+const AFTER_COUNTED_THING =
+  /(?:(?<![\w.])\d[\d.]* ?[a-z]*|(?:probe|ping|packet|request|req|op|sample)s|probe|packet|req|sample)\/$/i;
 const BEFORE_PRECISION = /^[- ](?:precision|resolution|accuracy|granularity)/i;
 /** Another time that a caption may describe, as in "interval in seconds". */
 const AFTER_OTHER_TIME =
@@ -121,9 +122,10 @@ interface WordInText {
 function evidenceOf(found: WordInText, caption: Caption): UnitMention['evidence'] | undefined {
   const { before, word, after } = found;
   const isRate = unitCalled(word) === 'seconds' && AFTER_COUNTED_THING.test(before);
-  if (isRate || AFTER_NUMBER_OR_NEGATION.test(before) || BEFORE_PRECISION.test(after)) return undefined;
+  if (isRate || AFTER_NUMBER_OR_NEGATION.test(before)) return undefined;
   const standsAlone = /(?:^|[\s([_,/])$/.test(before) && /^(?:$|[\s)\],;.:])/.test(after);
   const isLone = caption.takesLoneUnit && SHORT_UNIT.test(word) && standsAlone;
+  if (BEFORE_PRECISION.test(after)) return isLone ? 'weak' : undefined;
   const isPlaced = isInPlaceOfUnit(found, caption, isLone);
 
   // `US` is the country, unless everything is in capitals or it ends a name such as `rtt_US`.

@@ -52,6 +52,8 @@ describe('the unit and the direction of a table', () => {
     ['# between the members [ns]', NS],
     ['# between the members (p50, microseconds)', US],
     ['RTT/sec', S],
+    ['from,to,duration/s', S],
+    ['from,to,t/s', S],
     // Words that only look like units.
     ['Latency (60-sec average)', MS],
     ['# Ping (1 probe/sec)', MS],
@@ -212,6 +214,16 @@ West US 3,40,58,50,20,`;
     expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
   });
 
+  test('a member keeps its rows if the targets are numbered pods', () => {
+    const table = 'etcd-a,etcd-b-0,30\netcd-a,etcd-c-0,50\netcd-b,etcd-c-0,40';
+    expect(importTable(table, ['etcd-a', 'etcd-b', 'etcd-c']).rttsMs).toEqual(RTTS);
+  });
+
+  test('a slow ping to itself does not split a member in two', () => {
+    const selfPings = ['m1', 'm2', 'm3'].map((name) => `${name},${name}-peer,0.45`).join('\n');
+    expect(importTable(`m1,m2-peer,30\nm1,m3-peer,50\nm2,m3-peer,40\n${selfPings}`).rttsMs).toEqual(RTTS);
+  });
+
   test('a member keeps its rows if it pings its own address', () => {
     const names = ['m1.example.org', 'm2.example.org', 'm3.example.org'];
     expect(importTable(pairs('m1,192.0.2.1,0.05'), names)).toMatchObject({ rttsMs: RTTS, warnings: [] });
@@ -248,9 +260,19 @@ West US 3,40,58,50,20,`;
   });
 });
 
+test('a unit that a heading gives as its resolution counts, with a warning', () => {
+  const warnings = [expect.stringContaining('the numbers are read in µs')];
+  expect(importTable(pairs('from,to,RTT (µs resolution)', US))).toMatchObject({ rttsMs: RTTS, warnings });
+});
+
 describe('repeated pairs', () => {
   const series = (...samples: readonly number[]): string =>
     `time,from,to,rtt_ms\n${samples.map((ms, i) => `10:0${i},m1,m2,${ms}\n10:0${i},m1,m3,50\n10:0${i},m2,m3,40\n`).join('\n')}`;
+
+  test.each(['run1 run2 run3', 'Mon Tue Wed'])('with the labels %s are a series', (labels) => {
+    const rows = labels.split(' ').map((label, i) => `m1,m2,${[36, 30, 30][i]},${label}`);
+    expect(importTable(`${rows.join('\n')}\nm1,m3,50\nm2,m3,40`).rttsMs).toEqual(RTTS);
+  });
 
   test('in one list give their median', () => {
     expect(importTable(series(44, 30, 29, 30, 31))).toMatchObject({ rttsMs: RTTS, warnings: [] });
