@@ -71,8 +71,8 @@ export function keyByOtherName(unknown: UnknownKey): string | undefined {
 function keysByOtherName({ path, data, known }: UnknownKey): readonly string[] {
   const value = valueAt(data, path);
   const key = bareKey(path);
-  // `size: 1GB` is not the number of members.
-  if (key === 'size' && /^[\d.]+ ?[kKMGT]i?B$/.test(typeof value === 'string' ? value : '')) return [];
+  // `size: 1GB` is not the number of members, and `limit: 1GB` is no time limit.
+  if (['size', 'limit'].includes(key) && /^[\d.]+ ?[kKMGT]i?B$/.test(typeof value === 'string' ? value : '')) return [];
   const entries = OTHER_NAMES.filter(
     ({ keys, names }) => names.split(' ').includes(key) && keys.every((each) => known.includes(each)),
   );
@@ -175,7 +175,11 @@ function withReadsAs(read: 'lget' | 'sget', operations: unknown): unknown {
 
 /** A distribution is about arrival times or about keys. Its value tells which. */
 function distribution({ path, known }: UnknownKey, value: unknown): Translation | undefined {
-  if (typeof value === 'string' && /^(?:poisson|exponential|even|constant|fixed)$/i.test(value)) {
+  if (
+    bareKey(path) === 'distribution' &&
+    typeof value === 'string' &&
+    /^(?:poisson|exponential|even|constant|fixed)$/i.test(value)
+  ) {
     if (!known.includes('arrivals')) return undefined;
     const arrivals = /^(?:poisson|exponential)$/i.test(value) ? 'poisson' : 'even';
     return { hint: 'did you mean arrivals?', examples: [{ path: path.with(-1, 'arrivals'), value: arrivals }] };

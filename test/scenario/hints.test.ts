@@ -162,17 +162,24 @@ test.each([
   ['members: { count: 5 }', 'cluster.members'],
   ['retries: { count: 3 }', 'retr'],
   ['netwrok: { delay: 5ms }', 'network'],
+  ['stop: { after: 9s, limit: 2GB }', 'cluster.memory-limit'],
 ])("the hint for %s follows the key's name, not the value's shape", (text, setting) => {
   const { hint } = unknownKeyError(text);
   expect(hint).toContain(setting);
   expect(hint).not.toMatch(/hedging|workload\?/);
 });
 
+test.each(['requests: { kind: open-loop, rate: 5/s }', 'clients: { kind: closed-loop, clients: 4 }'])(
+  'a workload that names its kind is recognised under any key: %s',
+  (text) => expect(unknownKeyError(text).hint).toContain('did you mean workload?'),
+);
+
 test.each([
   ['kind: benchmark-put, connections: 2', 'did you mean conns?'],
   ['kind: open-loop, rate: 5/s, type: 1GB', 'kind, which is already set'],
   ['kind: closed-loop, conns: 2', 'did you mean connections?'],
   ['kind: open-loop, rate: 5/s, distribution: poisson', 'did you mean arrivals?'],
+  ['kind: open-loop, rate: 5/s, keyDistribution: exponential', 'lower key-space'],
   ['kind: open-loop, rate: 5/s, distribution: zipfian', 'lower key-space'],
 ])('the hint for the workload { %s } says %j', (keys, words) => {
   expect(unknownKeyError(`workload: { ${keys} }`).hint).toContain(words);
