@@ -14,17 +14,19 @@ test('a schedule shrunk by fast-check ends at the time of the violation', () => 
   expect(violationIn(shrunk)?.atUs).toBe(1000 * shrunk.steps.at(-1)!.atMs);
 });
 
-test('fast-check shrinks a safety violation to steps that need no healing', { tags: 'long' }, () => {
+test('fast-check can shrink a safety violation to steps that need no healing', { tags: 'long' }, () => {
   const mutant = mutantNamed('vote-without-log-check');
   const isSafe = (schedule: CoreSchedule): boolean => runCoreSchedule(schedule, { mutant }).violation === undefined;
   const arbitrary = coreSchedules(fc, { voters: 3 });
   const drawn = fc.sample(arbitrary, { seed: 1, numRuns: 100 });
   const needsHealing = ({ healsWithout, ...unhealed }: CoreSchedule): boolean =>
     healsWithout !== undefined && isSafe(unhealed);
-  const failing = drawn.find((schedule) => needsHealing(schedule) && !isSafe(schedule))!;
-  // The first smaller value that still fails, as fast-check would choose it.
-  const shrunk = [...arbitrary.shrink(failing, undefined).take(2)]
-    .map(({ value }) => value)
-    .find((each) => !isSafe(each))!;
-  expect(shrunk).not.toHaveProperty('healsWithout');
+  const failing = drawn.filter((schedule) => needsHealing(schedule) && !isSafe(schedule));
+  // The first smaller value that still fails, as fast-check would choose it. Healing's steps are recorded from unmodified Raft, so
+  // they reproduce only some of the mutant's violations.
+  const shrunk = failing.flatMap(
+    (schedule) => [...arbitrary.shrink(schedule, undefined).take(2)].find(({ value }) => !isSafe(value))?.value ?? [],
+  );
+  expect(shrunk.length).toBeGreaterThan(0);
+  for (const schedule of shrunk) expect(schedule).not.toHaveProperty('healsWithout');
 });
