@@ -15,11 +15,11 @@ import { fileURLToPath } from 'node:url';
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
-/** The releases that have this file. A release is identified by the name of its folder, `VERSION-COMMIT`. */
+/** The releases that have this file, oldest version first. A release is identified by the name of its folder, `VERSION-COMMIT`. */
 export function releasesWith(file: string): readonly string[] {
   return readdirSync(HERE)
     .filter((release) => existsSync(join(HERE, release, file)))
-    .sort();
+    .sort(new Intl.Collator('en', { numeric: true }).compare);
 }
 
 export function versionOf(release: string): string {
