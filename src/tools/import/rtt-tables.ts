@@ -63,7 +63,7 @@ interface MatchedTable {
 function matchToMembers({ source }: RttTable, { members, parsedInputs }: Cluster): MatchedTable {
   // A file that was given twice counts once.
   const all = inputsOfKind(parsedInputs, 'round-trip').filter((trip) => trip.source === source);
-  const trips = [...new Map(all.map((trip) => [`${trip.line} ${trip.to}`, trip])).values()];
+  const trips = [...new Map(all.map((trip) => [`${trip.line} ${trip.to} ${trip.list}`, trip])).values()];
   const names = membersByTableName(trips, members);
   const memberOf = (name: string): string => names.members.get(name)!.name;
 

@@ -67,11 +67,13 @@ export function unitStatedIn(captions: readonly Caption[]): Stated<TimeUnit> {
 const rankOf = ({ evidence, caption }: UnitMention): number => (evidence === 'clear' ? RANKS[caption.kind] : 0);
 
 const UNIT_WORD =
-  /(?<![\p{L}\d])(?:[nmuµμ\ufffd]?s(?:ecs?)?|seconds|(?:nano|micro|milli)(?:s|[- ]?sec(?:ond)?s?))(?![\p{L}\d])/giu;
+  /(?<![\p{L}\d])(?:[nmuµμ\ufffd]?s(?:ecs?)?|seconds|(?:nano|micro|milli)(?:s|[-_ ]?sec(?:ond)?s?))(?![\p{L}\d])/giu;
+
+/** In a column's name, a capital letter may begin the unit, as in `rttUs`. In `mSec`, it only follows the unit's prefix. */
+const CAMEL_CASE_UNIT = /(?<=[a-z\d]|RTT)(?=[MNU](?:[Ss]ec|s\b)|Nano|Micro|Milli|(?<!(?:^|[^A-Za-z]|RTT)[mun])Sec)/g;
 
 function unitMentionsIn(caption: Caption): readonly UnitMention[] {
-  // In a column's name, a capital letter may begin the unit, as in `rttUs`.
-  const text = caption.text.replace(/(?<=[a-z\d]|RTT)(?=[MNU]s(?:ec|\b)|Sec|Nano|Micro|Milli)/g, '_');
+  const text = caption.text.replace(CAMEL_CASE_UNIT, '_');
   const mentions = [...text.matchAll(UNIT_WORD)].flatMap(({ 0: word, index }): UnitMention[] => {
     const evidence = evidenceOf(
       { before: text.slice(0, index), word, after: text.slice(index + word.length) },
@@ -96,14 +98,14 @@ const AFTER_TIME_WORD = new RegExp(
 );
 /** Such as "over 60", "30-", "every" or "not". The 50 in `p50` is no number. */
 const AFTER_NUMBER_OR_NEGATION =
-  /(?<![\w.])(?:\d[\d.,]*|two|three|five|ten|thirty|sixty|few|several|per|every|not(?: in)?)(?:\s+|-)$/i;
+  /(?<![\w.])(?:\d(?:[\d.,]*\d)?|two|three|five|ten|thirty|sixty|few|several|per|every|not(?: in)?)(?:\s+|-)$/i;
 /** The beginning of a rate such as "1 probe/sec". In `RTT/s` and `duration/s`, the slash introduces the unit. */
 const AFTER_COUNTED_THING =
   /(?:(?<![\w.])\d[\d.]* ?[a-z]*|(?:probe|ping|packet|request|req|op|sample)s|probe|packet|req|sample)\/$/i;
 const BEFORE_PRECISION = /^[- ](?:precision|resolution|accuracy|granularity)/i;
 /** Another time that a caption may describe, as in "interval in seconds". */
 const AFTER_OTHER_TIME =
-  /(?<![a-z])(?:interval|duration|timeout|period|window|uptime|elapsed|timestamps?|jitter)[\s:=_([]*(?:in )?$/i;
+  /(?<![a-z])(?:interval|duration|length|timeout|period|window|uptime|elapsed|timestamps?|jitter)[\s:=_([]*(?:in )?$/i;
 /** What may follow the unit `us`, `ns` or `s`. In `us-east-1`, "us regions" and "us, eu" it is none. */
 const ENDS_UNIT = new RegExp(
   String.raw`^(?:\s*$|\s*[()[\];]|\.(?!\w)|:\s*$|,(?! ?(?:eu|ap|asia|europe)\b)|[ _](?:between|from|per|as|for|measured|by|of|at|over|with|via|${STATISTIC})(?![a-z]))`,
@@ -136,9 +138,18 @@ function evidenceOf(found: WordInText, caption: Caption): UnitMention['evidence'
   if (caption.kind !== 'heading' && AFTER_OTHER_TIME.test(before)) return isLone ? 'weak' : undefined;
   const mayBeRegion = word === 'us' && /(?:region|zone|site)s? ?[([]$/i.test(before);
   if (mayBeRegion && isPlaced) return isLone ? 'weak' : 'possible';
+  if (isPlaced && isOfOtherSubject(found, caption)) return 'possible';
   if (isPlaced) return 'clear';
   if (AMBIGUOUS_UNIT.test(word)) return isLone ? 'weak' : undefined;
   return isLone ? 'clear' : 'possible';
+}
+
+const NAMES_THE_NUMBERS = /(?<![a-z])(?:rtt|trip|latenc|delay|ping|times|one.?way|owd|value|number|unit)/i;
+
+/** In a comment that does not speak of the table's numbers, seconds are mostly those of a clock, and `us` is a region. */
+function isOfOtherSubject({ word }: WordInText, { kind, text }: Caption): boolean {
+  const isCommonWord = unitCalled(word) === 'seconds' || word === 'us';
+  return kind === 'comment' && isCommonWord && !NAMES_THE_NUMBERS.test(text) && !COLUMN_NAMES.test(text);
 }
 
 /** These spellings are also a pronoun or a region, a namespace, and a plural ending. */
@@ -201,7 +212,7 @@ const ONE_WAY_DELAY = new RegExp(
 /** Arithmetic on the one-way delays. */
 const COMPUTED = /\b(?:doubled|summed|added|times two|half)\b|[x×*] ?2\b/i;
 /** A one-way delay that was a condition of the measurement, as in "with 15 ms one-way delay". */
-const INJECTED = /\b(?:inject|adding)|(?<![\w.])\d[\d.,]* ?(?:[nmuµμ]?s(?:ecs?)?\b|milli|micro)/i;
+const INJECTED = /\b(?:inject|adding|applying|setting\b)|(?<![\w.])\d[\d.,]* ?(?:[nmuµμ]?s(?:ecs?)?\b|milli|micro)/i;
 
 /** The directions that a caption mentions, and the one that it clearly names as the table's. */
 function directionsIn({ kind, text }: Caption): {

@@ -14,7 +14,7 @@ export interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
   /** As it is written; undefined if the table has no time for this pair. */
   readonly time: string | undefined;
   readonly line: number;
-  /** The other texts in its row, such as `max` or `backup`. */
+  /** What sets it apart from other values of its pair: a text in its row, such as `max` or `backup`, or a repeated column. */
   readonly label?: string | undefined;
 }
 

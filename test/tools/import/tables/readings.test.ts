@@ -34,7 +34,16 @@ describe('the unit and the direction of a table', () => {
     ['from,to,seconds', S],
     ['from,to,latency_ns', NS],
     ['from,to,Latency (microseconds)', US],
+    ['from,to,RTT (mSec)', MS],
+    ['from,to,Latency (uSec)', US],
+    ['from,to,rttUSec', US],
+    ['from,to,LatencyInSec', S],
+    ['from,to,LatencyMilliSeconds', MS],
+    ['from,to,rtt_micro_seconds', US],
     // Units in a title or a comment.
+    ['Latency in mSec', MS],
+    ['Ping 2026-01-03, usec\nfrom,to,avg', US],
+    ['# times in seconds', S],
     ['RTTs µs', US],
     ['Latencies usec', US],
     ['Peer latencies - µs', US],
@@ -76,6 +85,7 @@ describe('the unit and the direction of a table', () => {
     ['# kubectl exec, ns: kube-system', MS],
     ['# interval in seconds: 5', MS],
     ['# ping interval (seconds): 5', MS],
+    ['# test length (s): 60', MS],
     // Directions.
     ['from,to,one-way delay (ms)', HALF],
     ['from,to,one_way_us', HALF * US],
@@ -95,6 +105,8 @@ describe('the unit and the direction of a table', () => {
   test.each([
     ['a corner', matrix('one-way delay (µs)', HALF * US)],
     ['a title above a matrix', `One-way delays in seconds\n${matrix('', HALF * S)}`],
+    ['a title with a date', `Peer RTT, January 2026, µs\n${matrix('', US)}`],
+    ['a heading with a count', pairs('from;to;RTT (avg of 100, µs)', US, ';')],
     ['a title above space-separated pairs', pairs('One-way delay (ms)', HALF, ' ')],
     ['a title whose third word is US', pairs('RTT between US sites', MS, ' ')],
     ['only the column that is read', 'from,to,one_way_us,rtt\nm1,m2,15000,30\nm1,m3,25000,50\nm2,m3,20000,40'],
@@ -120,6 +132,9 @@ describe('the unit and the direction of a table', () => {
     ['# etcd_network_peer_round_trip_time_seconds * 1000', MS, /mentions seconds, but .* read in ms/],
     ['# RTT in seconds, converted to ms', MS, /mentions seconds, but .* read in ms/],
     ['# RTT between regions (us)', MS, /mentions µs, but .* read in ms/],
+    ['# prod cluster (us)', MS, /mentions µs, but .* read in ms/],
+    ['# time in seconds since the start', MS, /mentions seconds, but .* read in ms/],
+    ['Latency after setting the netem one-way delay', MS, /may mean one-way delays, but .* read as RTTs/],
     ['Latency (US)', MS, /mentions µs, but .* read in ms/],
     ['Between us and them', US, /read in µs because of "Between us and them"/],
   ])('cause a warning if the evidence in %j is unclear', (above, factor, warning) => {
@@ -219,9 +234,14 @@ West US 3,40,58,50,20,`;
     expect(importTable(table, ['etcd-a', 'etcd-b', 'etcd-c']).rttsMs).toEqual(RTTS);
   });
 
-  test('a slow ping to itself does not split a member in two', () => {
-    const selfPings = ['m1', 'm2', 'm3'].map((name) => `${name},${name}-peer,0.45`).join('\n');
-    expect(importTable(`m1,m2-peer,30\nm1,m3-peer,50\nm2,m3-peer,40\n${selfPings}`).rttsMs).toEqual(RTTS);
+  test.each([
+    [0.45, RTTS],
+    [0.45, [1.6, 2.4, 2]],
+    [1, [6, 9, 8]],
+  ])('a ping of %d ms to itself does not split a member in two, beside RTTs of %j ms', (selfMs, rttsMs) => {
+    const selfPings = ['m1', 'm2', 'm3'].map((name) => `${name},${name}-peer,${selfMs}`);
+    const others = ['m1,m2-peer', 'm1,m3-peer', 'm2,m3-peer'].map((ends, i) => `${ends},${rttsMs[i]}`);
+    expect(importTable([...others, ...selfPings].join('\n')).rttsMs).toEqual(rttsMs);
   });
 
   test('a member keeps its rows if it pings its own address', () => {
@@ -304,6 +324,8 @@ describe('repeated pairs', () => {
   test.each([
     ['a matrix of jitter', `${matrix('rtt')}\n${matrix('jitter', 0.1)}`, 7],
     ['a matrix of maxima', `${matrix('mean')}\n${matrix('max', 1.1)}`, 7],
+    ['further columns of jitter', 'ms,m1,m2,m3,,m1,m2,m3\nm1,-,30,50,,-,2,3\nm2,30,-,40,,2,-,1\nm3,50,40,-,,3,1,-', 2],
+    ['columns of maxima', 'ms,m1,m1,m2,m2,m3,m3\n,avg,max,avg,max,avg,max\nm1,-,-,30,90,50,99\nm2,30,90,-,-,40,99', 3],
     ['a list below another title', pairs('Mean') + pairs('Maxima', 1.1), 6],
     ['a list below another comment', pairs('# mean') + pairs('# max', 1.1), 6],
     ['a list of another year', pairs('RTT March 2024') + pairs('RTT March 2023', 1.1), 6],
