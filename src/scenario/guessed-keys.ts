@@ -72,7 +72,8 @@ function keysByOtherName({ path, data, known }: UnknownKey): readonly string[] {
   const value = valueAt(data, path);
   const key = bareKey(path);
   // `size: 1GB` is not the number of members, and `limit: 1GB` is no time limit.
-  if (['size', 'limit'].includes(key) && /^[\d.]+ ?[kKMGT]i?B$/.test(typeof value === 'string' ? value : '')) return [];
+  if (['size', 'limit'].includes(key) && /^[\d.]+ ?[kKMGT]i?B?$/.test(typeof value === 'string' ? value : ''))
+    return [];
   const entries = OTHER_NAMES.filter(
     ({ keys, names }) => names.split(' ').includes(key) && keys.every((each) => known.includes(each)),
   );

@@ -163,15 +163,20 @@ test.each([
   ['retries: { count: 3 }', 'retr'],
   ['netwrok: { delay: 5ms }', 'network'],
   ['stop: { after: 9s, limit: 2GB }', 'cluster.memory-limit'],
+  ['stop: { after: 9s, limit: 2Gi }', 'cluster.memory-limit'],
+  ['cluster: { size: 2Gi }', 'cluster.prefill.size'],
 ])("the hint for %s follows the key's name, not the value's shape", (text, setting) => {
   const { hint } = unknownKeyError(text);
   expect(hint).toContain(setting);
   expect(hint).not.toMatch(/hedging|workload\?/);
 });
 
-test.each(['requests: { kind: open-loop, rate: 5/s }', 'clients: { kind: closed-loop, clients: 4 }'])(
-  'a workload that names its kind is recognised under any key: %s',
-  (text) => expect(unknownKeyError(text).hint).toContain('did you mean workload?'),
+test.each([
+  'requests: { kind: open-loop, rate: 5/s }',
+  'clients: { kind: closed-loop, clients: 4 }',
+  'clients: { type: closed-loop, clients: 4 }',
+])('a workload that names its kind is recognised under any key: %s', (text) =>
+  expect(unknownKeyError(text).hint).toContain('did you mean workload?'),
 );
 
 test.each([
