@@ -89,15 +89,18 @@ describe('a fault that harms only one party', () => {
     );
   });
 
-  test('is not called harmless if it ends in the warm-up, in which no latency is measured', () => {
+  test.each([
+    ['put', 'it ends in the warm-up, which most metrics leave out'],
+    ['lget', 'there are no writes, so an outage would go unnoticed'],
+  ])('is not called harmless if it ends in the warm-up of %s requests', (operations, reason) => {
     const cause = causeOf({
       ...base,
       client: { endpoints: ['m1'] },
-      workload: { kind: 'open-loop', operations: 'put', rate: '10/s' },
+      workload: { kind: 'open-loop', operations, rate: '10/s' },
       'warm-up': '3s',
       faults: [{ ...DELAY, for: '1s' }],
     });
-    expect(cause).toContain('shows no harm, but latency is not measured until the warm-up ends');
+    expect(cause).toContain(`shows no harm, but ${reason}`);
   });
 });
 
