@@ -86,6 +86,11 @@ const KINDS: Readonly<Record<string, readonly [noun: string, metric: string]>> =
   'stale read': ['stale read', 'sget_latency_mean'],
 };
 
+/** `benchmark txn-mixed` sends its reads as transactions too, so its transactions are not all writes. */
+function nounOf(kind: string, { settings }: SummarizedRun): string | undefined {
+  return kind === 'txn' && settings.workload.kind === 'benchmark-txn-mixed' ? 'transaction' : KINDS[kind]?.[0];
+}
+
 /** With this many requests in flight, a run is about throughput, not about latency. */
 const THROUGHPUT_IN_FLIGHT = 16;
 
@@ -99,7 +104,7 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
   // Serializable reads are much faster than all others: a mean of both says nothing.
   const kinds =
     all.length > 1 && all.includes('stale read') ? all.filter((kind) => !kind.endsWith('read')).slice(0, 1) : all;
-  const nouns = [...new Set(kinds.map((kind) => KINDS[kind]?.[0] ?? 'request'))];
+  const nouns = [...new Set(kinds.map((kind) => nounOf(kind, run) ?? 'request'))];
   const noun = nouns.length === 1 ? nouns[0]! : 'request';
   const unharmed = settings.faults.length > 0 ? 'No request failed.' : '';
   // Little's law.
@@ -117,7 +122,7 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const tookUs = metrics[metric]! * 1000;
   return {
     answer: `A ${noun} takes ${durationText(tookUs)}.`,
-    reason: sentences(routesText(summary, { noun, meanUs: tookUs }), unharmed),
+    reason: sentences(routesText(run, { noun, meanUs: tookUs }), unharmed),
     figure: { metric, unit: 'time' },
   };
 }
@@ -130,7 +135,8 @@ const SKEW_FACTOR = 1.3;
  *
  * @param answer what the answer is about, such as `write`, and the mean that it gives
  */
-function routesText(summary: RunSummary, { noun, meanUs }: { noun: string; meanUs: number }): string {
+function routesText(run: SummarizedRun, { noun, meanUs }: { noun: string; meanUs: number }): string {
+  const { summary } = run;
   const { routes, metrics } = summary;
   const main = routes.find(({ kind }) => kind !== 'stale read') ?? routes[0];
   if (main === undefined) return '';
@@ -149,7 +155,7 @@ function routesText(summary: RunSummary, { noun, meanUs }: { noun: string; meanU
     ...(followerUs === undefined ? [] : [`${durationText(followerUs)} through a follower`]),
   ]);
   // The medians are those of the most frequent kind of request, which has to be named if the answer covers others too.
-  const mainNoun = KINDS[main.kind]?.[0] ?? `${main.kind} request`;
+  const mainNoun = nounOf(main.kind, run) ?? `${main.kind} request`;
   const ways = routes.every(({ isThroughLeader }) => isThroughLeader === main.isThroughLeader)
     ? `Every request goes ${main.isThroughLeader ? 'to the leader' : 'through a follower'}.`
     : `The median ${mainNoun === noun ? 'is' : `${mainNoun} takes`} ${mediansText}.`;

@@ -21,6 +21,15 @@ function observed(set: Settings): string {
   return `${answer} ${reason}`;
 }
 
+test.each([
+  ['benchmark-txn-mixed', 'transaction'],
+  ['benchmark-txn-put', 'write'],
+])('the verdict calls a request of %s a %s', (kind, noun) => {
+  const text = observed({ workload: `{ kind: ${kind}, total: 20, conns: 3, clients: 3 }` });
+  expect(text).toContain(`A ${noun} takes`);
+  expect(text.includes('write')).toBe(noun === 'write');
+});
+
 describe('if requests fail without a fault', () => {
   const DUPLICATE_KEYS = { workload: '{ kind: benchmark-txn-put, total: 10, txn-ops: 4 }' };
   const QUOTE = 'The most frequent error is "etcdserver: duplicate key given in txn request".';
