@@ -198,6 +198,7 @@ function checkPlayground(claims: Claims, run: ReturnType<typeof recorded>): void
     if (metric !== 'throughput' && metric !== 'leader_changes') claims.check('the playground', text, metric);
   }
   const summary = requestChart.summary(run);
+  expect(summary.includes('after the warm-up'), summary).toBe((run.result.metrics['warm_up']?.value ?? 0) > 0);
   for (const statistic of ['median', 'p99', 'max']) {
     claims.check('the chart', new RegExp(`${statistic} ${TIME}`).exec(summary)?.[1], `wait_${statistic}`);
   }

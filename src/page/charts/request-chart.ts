@@ -50,7 +50,9 @@ export const requestChart: Chart = {
   summary(run) {
     const { count, failed, latenciesMs } = { ...recordedTotals(run.recording), ...measuredTotals(run.result) };
     const [median, p99, max] = latenciesMs.map((ms) => millisecondsText(ms));
-    return `${count.toLocaleString('en')} ${count === 1 ? 'request' : 'requests'}: median ${median}, p99 ${p99}, max ${max}. ${failed} failed.`;
+    const { warm_up: warmUp, wait_count: measured } = run.result.metrics;
+    const when = measured !== undefined && (warmUp?.value ?? 0) > 0 ? ' after the warm-up' : '';
+    return `${count.toLocaleString('en')} ${count === 1 ? 'request' : 'requests'}${when}: median ${median}, p99 ${p99}, max ${max}. ${failed} failed.`;
   },
 
   finder({ run, ...scene }) {
