@@ -117,7 +117,8 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
       figure: { metric: 'throughput', unit: 'rate' },
     };
   }
-  const kindMetric = kinds.length === 1 ? KINDS[kinds[0]!]?.[1] : undefined;
+  // `txn_latency_mean` leaves out the transactions that only read.
+  const kindMetric = kinds.length === 1 && noun !== 'transaction' ? KINDS[kinds[0]!]?.[1] : undefined;
   const metric = kindMetric !== undefined && kindMetric in metrics ? kindMetric : 'wait_mean';
   const tookUs = metrics[metric]! * 1000;
   return {

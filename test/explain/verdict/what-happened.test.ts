@@ -22,11 +22,13 @@ function observed(set: Settings): string {
 }
 
 test.each([
-  ['benchmark-txn-mixed', 'transaction'],
+  ['benchmark-txn-mixed, consistency: s', 'transaction'],
   ['benchmark-txn-put', 'write'],
-])('the verdict calls a request of %s a %s', (kind, noun) => {
-  const text = observed({ workload: `{ kind: ${kind}, total: 20, conns: 3, clients: 3 }` });
-  expect(text).toContain(`A ${noun} takes`);
+])('the verdict calls a request of %s a %s, and gives the mean of all of them', (kind, noun) => {
+  const set = { workload: `{ kind: ${kind}, total: 20, conns: 3, clients: 3 }` };
+  const text = observed(set);
+  const meanMs = recorded(PUTS, set).result.metrics['wait_mean']!.value;
+  expect(text).toContain(`A ${noun} takes ${meanMs.toPrecision(2)} ms`);
   expect(text.includes('write')).toBe(noun === 'write');
 });
 
