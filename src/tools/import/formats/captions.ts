@@ -70,7 +70,7 @@ const UNIT_WORD =
   /(?<![\p{L}\d])(?:[nmuµμ\ufffd]?s(?:ecs?)?|seconds|(?:nano|micro|milli)(?:s|[-_ ]?sec(?:ond)?s?))(?![\p{L}\d])/giu;
 
 /** In a column's name, a capital letter may begin the unit, as in `rttUs`. In `mSec`, it only follows the unit's prefix. */
-const CAMEL_CASE_UNIT = /(?<=[a-z\d]|RTT)(?=[MNU](?:[Ss]ec|s\b)|Nano|Micro|Milli|(?<!(?:^|[^A-Za-z]|RTT)[mun])Sec)/g;
+const CAMEL_CASE_UNIT = /(?<=[a-z\d]|RTT)(?=[MNU](?:[Ss]ec|s\b)|Nano|Micro|Milli|(?<!m|(?:^|[^A-Za-z]|RTT)[un])Sec)/g;
 
 function unitMentionsIn(caption: Caption): readonly UnitMention[] {
   const text = caption.text.replace(CAMEL_CASE_UNIT, '_');

@@ -35,6 +35,7 @@ describe('the unit and the direction of a table', () => {
     ['from,to,latency_ns', NS],
     ['from,to,Latency (microseconds)', US],
     ['from,to,RTT (mSec)', MS],
+    ['from,to,avgmSec', MS],
     ['from,to,Latency (uSec)', US],
     ['from,to,rttUSec', US],
     ['from,to,LatencyInSec', S],
