@@ -29,7 +29,13 @@ export function checkPowerTable() {
   const equivalents = mutants.filter(({ equivalent }) => equivalent).length;
   const table = `${markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows)}
 
-The built-in mutants were measured with etcdsim ${versionOf('seeded-bugs')}, and the mechanical changes with ${versionOf('check-power')}.
+${measuredWith(versionOf('seeded-bugs'), versionOf('check-power'))}
 \`etcdsim list mutants\` also has ${equivalents} equivalent changes, which must never be reported.`;
   return missed.size === 0 ? table : `${table}\n\nMissed with some seed: ${[...missed].join(', ')}.`;
+}
+
+function measuredWith(mutantsVersion, changesVersion) {
+  return mutantsVersion === changesVersion
+    ? `All rows were measured with etcdsim ${mutantsVersion}.`
+    : `The built-in mutants were measured with etcdsim ${mutantsVersion}, and the mechanical changes with ${changesVersion}.`;
 }
