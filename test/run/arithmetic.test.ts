@@ -3,7 +3,7 @@
  * RTT(client, member) + RTT(member, leader) + the leader's RTT to its quorum. A serializable read takes only the first term.
  */
 
-import { mean, min } from 'd3-array';
+import { mean, min, sum } from 'd3-array';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../src/library.js';
@@ -21,6 +21,23 @@ const anyCluster = fc.record({
   isCounted: fc.boolean(),
   proxy: fc.boolean(),
 });
+
+/** All members are 85 ms from the client. `nearest` uses m3 for 30 s, until a probe breaks the tie in favour of the leader. */
+const EQUALLY_NEAR_MEMBERS = {
+  size: 4,
+  sites: [
+    [130, 11],
+    [188, 71],
+    [49, 30],
+  ],
+  siteOfHost: [0, 1, 1, 2, 1, 0, 0, 0],
+  leaderNumber: 0,
+  operation: 'put',
+  balancer: 'nearest',
+  kind: 'sequential',
+  isCounted: true,
+  proxy: false,
+};
 
 const REQUESTS = 210;
 
@@ -41,13 +58,11 @@ test.each(SEEDS)(
         const quorumMs = members.map((member) => rtt(leader, member)).sort((a, b) => a - b)[size >> 1]!;
         const through = (member: string) =>
           rtt('client1', member) + (operation === 'sget' ? 0 : rtt(member, leader) + quorumMs);
-        let acceptedMs = [through(leader)];
-        if (balancer === 'round-robin' || (balancer === 'writes-to-leader' && operation !== 'put'))
-          acceptedMs = [mean(members, through)!];
-        if (balancer === 'nearest') {
-          const leastMs = min(members, (member) => rtt('client1', member));
-          acceptedMs = members.filter((member) => rtt('client1', member) === leastMs).map(through);
-        }
+        const leastMs = min(members, (member) => rtt('client1', member));
+        let targets = [leader];
+        if (balancer === 'round-robin' || (balancer === 'writes-to-leader' && operation !== 'put')) targets = members;
+        if (balancer === 'nearest') targets = members.filter((member) => rtt('client1', member) === leastMs);
+        const evenlySpreadMs = mean(targets, through)!;
 
         const count = isCounted ? REQUESTS : 0;
         const stream =
@@ -70,15 +85,25 @@ test.each(SEEDS)(
           network: { zones },
           client: { balancer, proxy },
           workload: { kind, ...options[kind] },
-          ...(!isCounted && { stop: { after: `${Math.ceil(REQUESTS * acceptedMs[0]!)}ms` } }),
+          ...(!isCounted && { stop: { after: `${Math.ceil(REQUESTS * evenlySpreadMs)}ms` } }),
         };
-        const foundMs = runScenario(parseScenario(JSON.stringify(scenario))).result.metrics['wait_mean']!.value;
-        expect(
-          acceptedMs.some((ms) => Math.abs(foundMs - ms) <= 3 + 0.05 * ms),
-          `${foundMs} ms, expected ${acceptedMs}`,
-        ).toBe(true);
+        const { metrics } = runScenario(parseScenario(JSON.stringify(scenario))).result;
+
+        // Among equally near members, noise decides anew at each probe. So each counts with the share of requests that it received.
+        const shareOf = (member: string) => metrics[`request_share_${member}`]!.value;
+        const expectedMs =
+          balancer === 'nearest' ? sum(targets, (member) => shareOf(member) * through(member)) : evenlySpreadMs;
+        const foundMs = metrics['wait_mean']!.value;
+        expect(Math.abs(foundMs - expectedMs), `${foundMs} ms, expected ${expectedMs}`).toBeLessThanOrEqual(
+          3 + 0.05 * expectedMs,
+        );
       },
     );
-    fc.assert(agrees, { seed: Number(seed), numRuns: RUNS_ALL_TESTS ? 1000 : 50, unbiased: true });
+    fc.assert(agrees, {
+      seed: Number(seed),
+      numRuns: RUNS_ALL_TESTS ? 1000 : 50,
+      unbiased: true,
+      examples: [[EQUALLY_NEAR_MEMBERS]],
+    });
   },
 );
