@@ -89,7 +89,7 @@ test.each(SEEDS)(
         };
         const { metrics } = runScenario(parseScenario(JSON.stringify(scenario))).result;
 
-        // Among equally near members, noise decides anew at each probe. So each counts with the share of requests that it received.
+        // `nearest` may switch between equally near members at any probe, so weight them by their shares of the requests.
         const shareOf = (member: string) => metrics[`request_share_${member}`]!.value;
         const expectedMs =
           balancer === 'nearest' ? sum(targets, (member) => shareOf(member) * through(member)) : evenlySpreadMs;
