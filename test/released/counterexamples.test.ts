@@ -46,6 +46,8 @@ test.each([
   '1.8.0-82f57f2c/counterexample-read-index.json',
   '1.9.0-da543eef/counterexample-far.json',
   '1.9.0-da543eef/counterexample-vote.json',
+  '1.10.0-7515728e/counterexample-joint.json',
+  '1.10.0-7515728e/counterexample-snapshot.json',
 ])('%s replays exactly as recorded', async (file) => {
   const { stderr } = await invokeBuilt(['replay', `test/released/${file}`]);
   expect(stderr).toMatch(/^the same as recorded$/m);
