@@ -61,7 +61,7 @@ test("a run's text output shows latency quantiles on one line, and each member's
     timeline: [{ timeMs: 0, text: 'start: m1 leads' }],
     manifest: { version: '0', scenario: { name: 'x' }, seed: '1', replication: 0 },
   };
-  const text = runText(result, '2 members', PLAIN);
+  const text = runText(result, { setup: '2 members', removed: [] }, PLAIN);
   expect(text).toMatch(/^x {2}seed 1\n2 members\n/);
   expect(text).toContain('\nlget_latency: Latency of successful linearizable reads\n');
   expect(text).toMatch(/lget_latency +3\.250 +3 +7\.500 +9 /);

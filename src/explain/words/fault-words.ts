@@ -4,7 +4,7 @@ import { listed } from '../../words/list.js';
 
 /** The fields of an injected fault that are needed to describe it. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> &
-  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable' | 'hidesBuiltIn'>>;
+  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable' | 'hidesBuiltIn'>> & { readonly form?: string | undefined };
 
 /** The default text for `{others}`: those from whom a network fault cuts off its target. */
 const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
@@ -18,20 +18,22 @@ export function wordsOfFault({
   fault,
   member,
   effect = 'unknown',
+  form = '',
   peer,
   unreachable,
   hidesBuiltIn,
 }: NamedFault): Required<FaultWords> {
   const builtIn = hidesBuiltIn ? undefined : faults.find(({ name }) => name === fault);
-  const words: FaultWords = builtIn?.words ?? {
-    noun: `"${fault}" on {target}`,
-    present: `"${fault}" is injected into {target}`,
-    past: `"${fault}" was injected into {target}`,
-    lasted: `"${fault}" acted on {target}`,
-    ends: `"${fault}" on {target} is over`,
-    mark: fault,
-    endMark: 'is back',
-  };
+  const words: FaultWords = builtIn?.wordsByForm?.[form] ??
+    builtIn?.words ?? {
+      noun: `"${fault}" on {target}`,
+      present: `"${fault}" is injected into {target}`,
+      past: `"${fault}" was injected into {target}`,
+      lasted: `"${fault}" acted on {target}`,
+      ends: `"${fault}" on {target} is over`,
+      mark: fault,
+      endMark: 'is back',
+    };
   const otherSide = unreachable && effect !== 'no-clients' ? listed(unreachable) : undefined;
   const others = peer ?? otherSide ?? OTHERS[effect] ?? 'others';
   const filled = (text: string): string =>

@@ -72,7 +72,8 @@ function faultText({ action, target, forMs, lasting, options }: FaultStep): stri
   const who = TARGETS[target] ?? target;
   const fault = faults.find(({ name }) => name === action);
   const effect = fault && effectOf(fault, optionValues(fault.options ?? {}, lasting ? {} : options));
-  const { present } = wordsOfFault({ fault: action, member: who, effect: effect ?? 'unknown' });
+  const form = fault?.formOf?.(optionValues(fault.options ?? {}, options));
+  const { present } = wordsOfFault({ fault: action, member: who, form, effect: effect ?? 'unknown' });
   const length = lasting ? ' permanently' : forMs > 0 ? ` for ${seconds(forMs)}` : '';
   return `${capital(present)}${length}`;
 }

@@ -13,7 +13,7 @@ export const changeMembers = fault({
   name: 'change-members',
   summary: 'removes a member from the cluster or adds it; with `for`, the change is reversed afterwards',
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
-  phrase: '[changes the membership]: {target} {change} the cluster',
+  phrase: '{change} {target} in a [membership change]',
   isOperation: true,
   explanation: 'one member is removed from the cluster, or a new one joins it',
   options: {
@@ -21,7 +21,7 @@ export const changeMembers = fault({
       type: 'one-of',
       words: ['remove', 'add', 'replace'],
       default: 'remove',
-      inWords: { remove: 'leaves', add: 'joins', replace: 'is replaced in' },
+      inWords: { remove: 'removes', add: 'adds', replace: 'replaces' },
       help: 'remove the member, add it, or replace: add all members outside the cluster and remove as many, this one first',
     },
     through: { type: 'member', optional: 'the leader', help: 'the member that receives the request' },
@@ -35,6 +35,34 @@ export const changeMembers = fault({
     ends: 'the change of {target} is reversed',
     mark: 'joins or leaves',
     endMark: 'as before',
+  },
+  isOneOff: true,
+  formOf: ({ change }) => change,
+  wordsByForm: {
+    remove: {
+      noun: 'the removal of {target}',
+      present: '{target} is removed from the cluster',
+      past: '{target} was removed from the cluster',
+      ends: 'the removal of {target} is reversed',
+      mark: 'removed',
+      endMark: 'added again',
+    },
+    add: {
+      noun: 'the addition of {target}',
+      present: '{target} is added to the cluster',
+      past: '{target} was added to the cluster',
+      ends: 'the addition of {target} is reversed',
+      mark: 'added',
+      endMark: 'removed again',
+    },
+    replace: {
+      noun: 'the replacement of {target} by a spare member',
+      present: '{target} is replaced by a spare member',
+      past: '{target} was replaced by a spare member',
+      ends: '{target} has been replaced',
+      mark: 'replaced',
+      endMark: 'replaced',
+    },
   },
   inject(env, target, { change, through }) {
     if (change !== 'replace') return changeOne(env, target, { isIn: change === 'add', through });

@@ -8,6 +8,8 @@ export interface Injection {
   readonly index: number;
   readonly member: string;
   readonly effect: FaultEffect;
+  /** Which of its actions the fault takes, if it has several: `remove` or `add` for `change-members`. */
+  readonly form?: string;
   readonly isClusterWide?: true;
   /** Set if the fault is a plug-in that has the name of a built-in fault. */
   readonly hidesBuiltIn?: true;

@@ -203,6 +203,7 @@ export function injectionOf(fault: Fault, { index, members, target, options }: I
     index,
     member: target.name,
     effect: effectOf(fault, options),
+    ...(fault.formOf && { form: fault.formOf(options) }),
     ...(fault.isClusterWide && { isClusterWide: true }),
     ...(peer !== undefined && { peer }),
   };

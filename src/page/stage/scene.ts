@@ -6,7 +6,7 @@
  */
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultEffect } from '../../model/faults/index.js';
-import { faultSpans } from '../../run/recording/fault-spans.js';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.js';
 import { lastIndexUntil, Spans, valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -166,23 +166,23 @@ function hostIndexes(hosts: readonly string[], members: readonly string[]): NonN
 
 /** All faults of a run that last, in injection order. */
 function conditionsOf({ moments, members, endUs }: Recording): readonly Condition[] {
-  return faultSpans(moments).flatMap(({ fault, effect, member, peer = '', unreachable, fromUs, toUs }) =>
-    // Faults that happen at one moment leave nothing to show.
-    toUs === fromUs
-      ? []
-      : [
-          {
-            member: members.indexOf(member),
-            fault,
-            effect,
-            peer: members.indexOf(peer),
-            ...(unreachable && { otherSide: hostIndexes(unreachable, members) }),
-            text: wordsOfFault({ fault, member }).mark,
-            fromUs,
-            toUs: Math.min(toUs, endUs + 1),
-          },
-        ],
-  );
+  const spans = faultSpans(moments);
+  return spans.flatMap((span, i) => {
+    const { fault, form, effect, member, peer = '', unreachable, fromUs } = span;
+    // Of the faults that are over at once, only those that take the member out of the cluster leave something to show.
+    if (span.toUs === fromUs || (isOverAtOnce(span) && form === 'add')) return [];
+    const next = isOverAtOnce(span) ? spans.slice(i + 1).find((later) => later.member === member) : undefined;
+    return {
+      member: members.indexOf(member),
+      fault,
+      effect,
+      peer: members.indexOf(peer),
+      ...(unreachable && { otherSide: hostIndexes(unreachable, members) }),
+      text: wordsOfFault({ fault, form, member }).mark,
+      fromUs,
+      toUs: Math.min(next?.fromUs ?? span.toUs, endUs + 1),
+    };
+  });
 }
 
 /** A message that is in flight, or was just lost, at one moment. */

@@ -46,10 +46,15 @@ export function miscountText({
   return `${member} applies an old membership change after a snapshot, and takes ${listed(voters)} for the voters`;
 }
 
+/** What is done, and to which member: `crash m1`, `remove m3`. */
+export function injectionLabel({ fault, form, member }: Injection): string {
+  return `${form ?? fault} ${member}`;
+}
+
 /** `crash m1`, `cut-link m1 from m2`. */
-function injectionText({ fault, member, peer, unreachable }: Injection): string {
-  const others = unreachable?.join(', ') ?? peer;
-  return others === undefined ? `${fault} ${member}` : `${fault} ${member} from ${others}`;
+function injectionText(injection: Injection): string {
+  const others = injection.unreachable?.join(', ') ?? injection.peer;
+  return others === undefined ? injectionLabel(injection) : `${injectionLabel(injection)} from ${others}`;
 }
 
 /** `crash m1`, `end of crash m1`. */
@@ -62,7 +67,7 @@ export function faultText(event: FaultEvent): string {
     case 'fault-missed':
       return `${event.fault}: no ${event.target} to inject it into`;
     case 'operation-refused':
-      return `${event.step ?? event.fault} ${event.member} is refused: ${event.error}`;
+      return `${event.step ?? event.form ?? event.fault} ${event.member} is refused: ${event.error}`;
     case 'cluster-upgraded':
       return `all members have ${event.version}: the cluster is upgraded`;
     case 'all-healed':

@@ -1,4 +1,4 @@
-import type { Injection } from '../../model/faults/index.js';
+import { faults, type Injection } from '../../model/faults/index.js';
 import type { Observation } from '../../model/observations.js';
 import type { SummaryMoment } from '../summary/summary.js';
 
@@ -41,4 +41,10 @@ export function faultSpans(moments: readonly (Observation | SummaryMoment)[]): r
     }
   }
   return spans;
+}
+
+/** Whether an injection leaves nothing acting. The span of a member's removal is open, since the member stays removed. */
+export function isOverAtOnce({ fault, hidesBuiltIn, fromUs, toUs }: FaultSpan): boolean {
+  if (toUs !== Number.POSITIVE_INFINITY) return toUs === fromUs;
+  return !hidesBuiltIn && faults.some(({ name, isOneOff }) => name === fault && isOneOff);
 }

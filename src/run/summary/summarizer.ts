@@ -8,7 +8,7 @@
 
 import type { Request } from '../../model/api/index.js';
 import type { Member, RoleEvent } from '../../model/etcd/index.js';
-import type { FaultEvent } from '../../model/faults/index.js';
+import { type FaultEvent, isListed } from '../../model/faults/index.js';
 import type { RequestType } from '../../model/workload/index.js';
 import { type Availability, Quorum } from '../measuring/availability.js';
 import { exactValues, lowerBounds } from '../measuring/bounds.js';
@@ -59,6 +59,8 @@ export class Summarizer {
   private readonly transferees = new Set<string>();
   /** Members that do not run. */
   private readonly down = new Set<string>();
+  /** The members that were in the member list when a fault began or ended. Only a fault can remove one. */
+  private readonly everListed = new Set<Member>();
   private readonly quorum: Quorum;
   private readonly minorities: Minority[] = [];
   /** The loss of quorum that is still going on, if any. */
@@ -142,9 +144,10 @@ export class Summarizer {
       moments: this.moments.map((moment) => ({ ...moment, atUs: moment.atUs - startUs })),
       routes: routes.sort((a, b) => b.count - a.count),
       errors: Object.fromEntries(this.errors),
-      members: [...this.memberLoads].map(([name, { failed, saturatedUs, longestFsyncUs }], i) => {
+      members: [...this.memberLoads].map(([name, { member, failed, saturatedUs, longestFsyncUs }], i) => {
         const received = requestCount(result.members[i]?.requests ?? {});
-        return { name, received, failed, saturatedUs, longestFsyncUs };
+        const isRemoved = this.everListed.has(member) && !isListed(member, this.run.cluster.members);
+        return { name, received, failed, saturatedUs, longestFsyncUs, ...(isRemoved && { isRemoved }) };
       }),
     };
   }
@@ -205,6 +208,8 @@ export class Summarizer {
   };
 
   private readonly onFault = (event: FaultEvent): void => {
+    const { members } = this.run.cluster;
+    for (const member of members) if (isListed(member, members)) this.everListed.add(member);
     this.moments.push(event);
     this.trackQuorumLoss(event.atUs);
   };

@@ -101,6 +101,8 @@ export interface MemberLoad {
   /** For how long its CPU was saturated. */
   readonly saturatedUs: number;
   readonly longestFsyncUs: number;
+  /** Set if it has been a member, and is none at the end of the run. */
+  readonly isRemoved?: true;
 }
 
 /** The summary of a run about which nothing is known. */

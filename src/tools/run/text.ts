@@ -17,8 +17,16 @@ const MAX_TIMELINE_LINES = 20;
 /** Metrics whose names are not self-explanatory, so the legend describes them. */
 const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap', 'no_writes'];
 
+/** What the text says besides the result. */
+interface RunContext {
+  /** The cluster and its network, in words. */
+  readonly setup: string;
+  /** The members that have been removed from the cluster. The result lists them as `down`. */
+  readonly removed: readonly string[];
+}
+
 /** The timeline of a run, its headline metrics, and a table of its members. */
-export function runText(result: RunResult, setup: string, color: Colors): string {
+export function runText(result: RunResult, { setup, removed }: RunContext, color: Colors): string {
   const { manifest } = result;
   const name = (manifest.scenario as { name?: unknown } | null)?.name;
   const all = Object.keys(result.metrics);
@@ -27,7 +35,7 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}${replication}\n${setup}`];
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
   parts.push(metricsText(result, headlines, color));
-  if (result.members.length > 0) parts.push(membersText(result.members, color));
+  if (result.members.length > 0) parts.push(membersText(result.members, removed, color));
   const omitted = all.length - headlines.length;
   const more = `${omitted} more ${omitted === 1 ? 'metric' : 'metrics'}: --metrics "*"; descriptions: etcdsim list metrics`;
   const notes = [...legend(headlines), ...(omitted > 0 ? [more] : [])];
@@ -98,12 +106,17 @@ export function metricsText({ metrics }: RunResult, names: readonly string[], co
   return tables.join('\n\n');
 }
 
-function membersText(members: readonly MemberSummary[], color: Colors): string {
+function membersText(members: readonly MemberSummary[], removed: readonly string[], color: Colors): string {
+  const roleText = ({ name, role }: MemberSummary): string => {
+    if (removed.includes(name)) return 'removed';
+    if (role === 'leader') return color.green(role);
+    return role === 'down' ? color.red(role) : role;
+  };
   const count = ({ requests }: MemberSummary) => requestCount(requests);
   const all = sum(members, (member) => count(member));
   const rows = members.map((member) => [
     member.name,
-    member.role === 'leader' ? color.green(member.role) : member.role === 'down' ? color.red(member.role) : member.role,
+    roleText(member),
     String(count(member)),
     all === 0 ? '-' : `${((count(member) / all) * 100).toFixed(1)} %`,
   ]);
