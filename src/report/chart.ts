@@ -35,6 +35,8 @@ export interface LegendKey {
   readonly name: string;
   /** The colour of the name on a page. */
   readonly color?: string;
+  /** Whether the entry begins a new row of the legend. */
+  readonly startsRow?: boolean;
   readonly sampleWidth: number;
   /** Draws what the marks look like, from `x` to the right, and centred on `y`. */
   sample(x: number, y: number): string;
@@ -71,12 +73,12 @@ export function drawChart(chart: Chart, sheet: Sheet): string {
 function drawLegend(keys: readonly LegendKey[], top: number, { left, right, isPaper }: Sheet): Drawn {
   const parts: string[] = [];
   let [x, rowTop, bottom] = [left, top, top];
-  for (const { name, color = INK, sampleWidth, sample } of keys) {
+  for (const { name, color = INK, startsRow, sampleWidth, sample } of keys) {
     const style = { size: 13, bold: !isPaper && color !== INK, color: isPaper ? INK : color };
     const indent = sampleWidth === 0 ? 0 : sampleWidth + 5;
     const lines = wrapText(name, { width: right - left - indent, ...style });
     const width = indent + maxLineWidth(lines, style);
-    if (x > left && x + width > right) [x, rowTop] = [left, bottom];
+    if (x > left && (startsRow || x + width > right)) [x, rowTop] = [left, bottom];
     parts.push(sample(x, rowTop + 9) + linesAt(x + indent, rowTop + 13.5, lines, style));
     bottom = Math.max(bottom, rowTop + Math.max(1, lines.length) * LINE_HEIGHT + (isPaper ? 2 : 6));
     x += width + (isPaper ? 14 : 20);

@@ -18,11 +18,10 @@ import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.js';
 import type { Chart, LegendKey, Panel, Plot } from './chart.js';
+import { type FaultNaming, faultNaming, faultShades } from './fault-marks.js';
 import { px, SOFT, textAt, textWidth } from './figure-frame.js';
 import {
   boundArrowAt,
-  FAULT_NAMES_PX,
-  faultShades,
   jitterOf,
   LEADER_STRIP_PX,
   leaderStrip,
@@ -94,20 +93,27 @@ export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
     !named.some(({ hasDots, isStepped }) => hasDots || isStepped);
 
   const { x, ys, isShared } = axesOf(figure, style);
+  const maxColumns = maxColumnsOf(panels.length, sheet);
+  const rightRoom = areNamesBeside ? namesWidth + 16 : 0;
+  const minWidthPx = (sheet.right - sheet.left) / Math.min(panels.length, maxColumns) - 80 - rightRoom;
+  const naming = faultNaming(
+    panels.map(({ faults = [] }) => faults),
+    { minWidthPx, endSec: x.ends[1] },
+  );
   return {
     title: figure.title,
     aside: figure.aside,
     note: sentences(isShared ? '' : OWN_SCALES, figure.note),
-    keys: [...(areNamesBeside ? [] : seriesKeys(named, style)), ...furtherKeys(all)],
-    maxColumns: maxColumnsOf(panels.length, sheet),
+    keys: [...(areNamesBeside ? [] : seriesKeys(named, style)), ...furtherKeys(all), ...naming.keys],
+    maxColumns,
     panels: panels.map(
       (panel, i): Panel => ({
         title: panel.title,
         x,
         y: ys[i]!,
-        room: { right: areNamesBeside ? namesWidth + 16 : 0, above: roomAbove(panel) },
+        room: { right: rightRoom, above: roomAbove(panel, naming) },
         marks: (plot) => [
-          faultShades(panel.faults ?? [], plot),
+          faultShades(panel.faults ?? [], plot) + naming.draw(panel.faults ?? [], plot),
           threshold ? thresholdLine(threshold, plot) : '',
           ...panelMarks(panel, { ...plot, yAxis: ys[i]! }, style),
           ...(areNamesBeside ? namesBeside(named, plot, { ...style, unit: unitOf(figure.yLabel) }) : []),
@@ -117,9 +123,9 @@ export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
   };
 }
 
-function roomAbove({ leaders, faults = [] }: LinePanel): number {
+function roomAbove({ leaders, faults = [] }: LinePanel, naming: FaultNaming): number {
   if (leaders) return LEADER_STRIP_PX;
-  return faults.length > 0 ? FAULT_NAMES_PX : 0;
+  return faults.length > 0 ? naming.roomPx : 0;
 }
 
 function maxColumnsOf(panelCount: number, { isPaper, isNarrow }: Sheet): number {

@@ -1,13 +1,11 @@
 /*
  * The shapes that show data in a figure, and their keys in the legend. A key is drawn by the same function as its marks, so the two
- * cannot differ. Confidence intervals are in whisker.ts.
+ * cannot differ. Confidence intervals are in whisker.ts, and faults in fault-marks.ts.
  *
  * A *look* tells one series from the others: by its colour, and for a print in grey by its marker, dashes or hatching.
  */
 
-import { groupBy } from '../engine/index.js';
 import type { Leaders } from '../run/measuring/leaderships.js';
-import type { ShadedFault } from '../run/measuring/outcomes.js';
 import type { LegendKey, Plot } from './chart.js';
 import { CARD, INK, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
 import { hatchOf, type Sheet } from './plot-frame.js';
@@ -114,59 +112,4 @@ export function leaderStrip({ spans, endSec }: Leaders, colorOf: (member: string
   });
   const whole = [plot.x(0) + 1, plot.x(endSec) - 1] as const;
   return rectangleAt({ x: whole, y: [middle - 1, middle + 1] }, `fill="${TROUBLE}"`) + strips.join('');
-}
-
-/** The room above a plot that the names of faults need, px. */
-export const FAULT_NAMES_PX = 12;
-
-const FAULT_FONT = { size: 12, color: TROUBLE };
-
-/** Shades the times of faults in a plot over time, and names them above it. */
-export function faultShades(faults: readonly ShadedFault[], plot: Plot, { areNamed = true } = {}): string {
-  const shades = faults.map(({ fromSec, toSec }) => {
-    const left = plot.x(fromSec);
-    const box: Box = { x: [left, Math.max(left + 2, plot.x(toSec))], y: [plot.top, plot.bottom] };
-    return rectangleAt(box, `class="fault" fill="${TROUBLE}" fill-opacity="0.1"`);
-  });
-
-  // Faults whose names would run into each other share one label.
-  const labels: FaultLabel[] = [];
-  for (const fault of areNamed ? faults : []) {
-    let label = faultLabel([fault], plot);
-    while (labels.length > 0 && label.left < labels.at(-1)!.right + 10) {
-      label = faultLabel([...labels.pop()!.faults, ...label.faults], plot);
-    }
-    labels.push(label);
-  }
-  return [...shades, ...labels.map(({ left, text }) => textAt(left, plot.top - 4, text, FAULT_FONT))].join('');
-}
-
-interface FaultLabel {
-  readonly faults: readonly ShadedFault[];
-  readonly text: string;
-  readonly left: number;
-  readonly right: number;
-}
-
-/** The share of a plot's width that the label of several faults may take. */
-const MAX_LABEL_SHARE = 0.6;
-
-/** Names as many of the faults as fit, and counts the rest: `crash m2, m3, pause m1 ×2, +3 more`. */
-function faultLabel(faults: readonly ShadedFault[], plot: Plot): FaultLabel {
-  let text = `${faults.length} fault${faults.length > 1 ? 's' : ''}`;
-  let unnamed = faults.length;
-  let previousAction = '';
-  const names: string[] = [];
-  for (const [name, { length }] of groupBy(faults, (fault) => fault.name)) {
-    const [action, ...member] = name.split(' ');
-    names.push(`${action === previousAction ? member.join(' ') : name}${length > 1 ? ` ×${length}` : ''}`);
-    previousAction = action!;
-    unnamed -= length;
-    const longer = `${names.join(', ')}${unnamed > 0 ? `, +${unnamed} more` : ''}`;
-    const share = textWidth(longer, FAULT_FONT) / (plot.right - plot.left);
-    if (share <= (names.length === 1 ? 1 : MAX_LABEL_SHARE)) text = longer;
-  }
-  const width = textWidth(text, FAULT_FONT);
-  const left = Math.min(plot.x(faults[0]!.fromSec), plot.right - width);
-  return { faults, text, left, right: left + width };
 }

@@ -1,4 +1,4 @@
-import { faultSpans } from '../../run/recording/fault-spans.js';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.js';
 import type { Recording } from '../../run/recording/recording.js';
 
 /** Seconds since the workload started, as people see them. */
@@ -19,7 +19,7 @@ export interface Stretch {
 /** The times at which faults lasted. One that is never repaired lasts until the end. */
 export function faultStretches(recording: Recording): readonly Stretch[] {
   return faultSpans(recording.moments)
-    .filter(({ fromUs, toUs }) => toUs > fromUs)
+    .filter((span) => !isOverAtOnce(span))
     .map(({ fromUs, toUs }) => ({
       fromSec: secondsAt(recording, fromUs),
       toSec: Math.min(secondsAt(recording, toUs), lengthSec(recording)),

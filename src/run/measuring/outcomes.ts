@@ -14,12 +14,13 @@ import { groupBy } from '../../engine/index.js';
 import type { Request } from '../../model/api/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { RequestKind, RequestType } from '../../model/workload/index.js';
-import { faultSpans } from '../recording/fault-spans.js';
+import { faultSpans, isOverAtOnce } from '../recording/fault-spans.js';
 import type { Series } from '../result.js';
 import type { MeasuredRun, Meter } from './meters/meter.js';
 import { parseMetric } from './metric-key.js';
 import { declarationOf } from './metrics.js';
 import type { TrackedRequest, UnansweredRequest } from './request-tracker.js';
+import { injectionLabel } from './timeline.js';
 
 export interface Outcomes {
   readonly stepSec: number;
@@ -35,6 +36,8 @@ export interface ShadedFault {
   readonly name: string;
   readonly fromSec: number;
   readonly toSec: number;
+  /** Set if it leaves nothing acting, as a member's removal does. A chart then marks only its start. */
+  readonly isOverAtOnce?: true;
 }
 
 /** A request to etcd, a call of the Kubernetes API, or an operation of a stream, which has ended. */
@@ -220,11 +223,14 @@ function outcomesOf(
     );
   }
 
-  const faults = faultSpans(moments).map(({ fault, member, fromUs, toUs, isRefused }) => ({
-    name: `${fault} ${member}${isRefused ? ' (refused)' : ''}`,
-    fromSec: (fromUs - startUs) / 1e6,
-    toSec: (Math.min(toUs, endUs) - startUs) / 1e6,
-  }));
+  const faults = faultSpans(moments).map(
+    (span): ShadedFault => ({
+      name: `${injectionLabel(span)}${span.isRefused ? ' (refused)' : ''}`,
+      fromSec: (span.fromUs - startUs) / 1e6,
+      toSec: (Math.min(span.toUs, endUs) - startUs) / 1e6,
+      ...(isOverAtOnce(span) && { isOverAtOnce: true }),
+    }),
+  );
   return { stepSec: stepUs / 1e6, endSec: durationUs / 1e6, series, faults };
 }
 
