@@ -14,6 +14,7 @@ import { checkOptions } from './check-options.js';
 import { checkStrayKeys } from './check-stray-keys.js';
 import { type Choices, namesOf } from './choices.js';
 import { checkTargets, sideOf, targetsOf } from './fault-targets.js';
+import { guessedFaultAdvice } from './guessed-faults.js';
 import { isMap, type KeyPath, valueAt } from './path.js';
 import { FAULT_KEYS, type FaultFile } from './schema.js';
 
@@ -43,7 +44,8 @@ function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): voi
   const { at, everyUs, action, forUs, options } = fault;
   const { target } = targetsOf(fault, file);
   const known = namesOf(choices.faults);
-  const isKnown = checkName(context, { path: [...path, 'action'], name: action, what: 'fault', known });
+  const advise = guessedFaultAdvice(context, fault, path);
+  const isKnown = checkName(context, { path: [...path, 'action'], name: action, what: 'fault', known, advise });
   checkTargets(context, fault, [...path, 'target']);
   if (at === undefined && everyUs === undefined) {
     const message = 'missing; expected the time at which it is injected, such as at: 2s';

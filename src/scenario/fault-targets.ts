@@ -7,6 +7,7 @@
 
 import type { FaultConfig } from '../model/faults/index.js';
 import { partition } from '../model/faults/partition.js';
+import { listed } from '../words/list.js';
 import { type CheckContext, checkName } from './check-context.js';
 import type { KeyPath } from './path.js';
 import { zoneOfHost } from './resolve-network.js';
@@ -70,7 +71,9 @@ export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyP
   for (const [i, name] of names.entries()) {
     const at = isList ? [...path, i] : path;
     const what = zones.length > 0 ? 'member or zone with members' : 'member';
-    if (!checkName(context, { path: at, name, what, known: [...members, ...zones] })) return;
+    const isZone = [...zoneOf.values()].includes(name);
+    const advise = isZone ? () => ({ hint: zoneHint(name, zoneOf) }) : undefined;
+    if (!checkName(context, { path: at, name, what, known: [...members, ...zones], advise })) return;
     if (name !== 'follower' && names.indexOf(name) < i) {
       add({ path: at, message: `expected each target once, found "${name}" a second time`, hint: 'remove it' });
     }
@@ -99,4 +102,10 @@ export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyP
       hint: 'name only one of the two sides',
     });
   }
+}
+
+/** The hint for a zone as the target of a fault that takes only members. */
+function zoneHint(zone: string, zoneOf: ReadonlyMap<string, string | undefined>): string {
+  const members = [...zoneOf.keys()].filter((member) => zoneOf.get(member) === zone);
+  return `${zone} is a zone, which only power-off and partition take; use action: power-off to lose the whole zone, or write this fault for ${members.length > 1 ? 'each of ' : ''}${listed(members)}`;
 }

@@ -17,7 +17,7 @@ import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
 import { pathsSetBy } from './cases.js';
 import type { AxisCell } from './cells.js';
-import { axisOfFaults, axisOfTranslations, axisOfWords, type MeantAxis } from './meant-axis.js';
+import { axisBelowMisplacedKey, axisOfFaults, axisOfTranslations, axisOfWords, type MeantAxis } from './meant-axis.js';
 import type { Axis } from './values.js';
 
 /** Separates the axes that are well formed and do not overlap from the others, for which it returns errors. */
@@ -162,6 +162,10 @@ function axisError(
   // If the axis's path is wrong, suggest the axis that was probably meant.
   if (related && problem.atKey && !related.axis.cases && formatPath(problem.path) === related.axis.path)
     return withAxisExamples(problem, related.axis, data);
+  if (related && problem.atKey && !related.axis.cases) {
+    const meant = axisBelowMisplacedKey(problem.path, related.axis, data);
+    if (meant !== undefined) return withMeantAxis(error, meant);
+  }
   if (related?.axis.path === 'faults' && !related.axis.cases) {
     const meant = axisOfFaults(
       related.axis.values.map(({ text }) => text),

@@ -4,14 +4,17 @@
  * Example: `crash,pause` are values of `faults[0].action`, and `linearizable,serializable` are `lget,sget` of `workload.operations`.
  */
 
-import type { OptionDeclaration, OptionType } from '../../engine/index.js';
+import { nearest, type OptionDeclaration, type OptionType } from '../../engine/index.js';
 import { search } from '../../words/search.js';
 import { SHIPPED_CHOICES } from '../choices.js';
 import { readYamlValue } from '../document.js';
 import { type SettingExample, yamlLine } from '../examples.js';
+import { likelyPaths } from '../find-path.js';
 import { translationOf } from '../guessed-keys.js';
 import { allOptions, optionAt } from '../option-at.js';
-import { formatPath, type KeyPath, valueAt, withValueAt } from '../path.js';
+import { formatPath, type KeyPath, parsePath, startsWith, valueAt, withValueAt } from '../path.js';
+import { isWeight } from '../suggestions.js';
+import type { Axis } from './values.js';
 
 export interface MeantAxis {
   readonly path: string;
@@ -56,4 +59,34 @@ export function axisOfTranslations(path: KeyPath, texts: readonly string[], data
   });
   if (settings.length !== texts.length) return undefined;
   return { path: formatPath(settings[0]!.path), values: settings.map(({ value }) => yamlLine(value)) };
+}
+
+/** A range may stand for thousands of values, which no hint should list. */
+const MAX_VALUES_LENGTH = 200;
+
+/**
+ * For an axis whose path goes on after an unknown key, as `operations.lget` does: the same path below the setting that this key stands for.
+ *
+ * @param unknown the start of the axis's path, up to the unknown key
+ */
+export function axisBelowMisplacedKey(unknown: KeyPath, axis: Axis, data: unknown): MeantAxis | undefined {
+  const written = parsePath(axis.path) ?? [];
+  const option = optionAt(data, unknown, SHIPPED_CHOICES);
+  if (!startsWith(written, unknown) || !('known' in option)) return undefined;
+  const similar = nearest(String(unknown.at(-1)), option.known);
+  const parents = [
+    ...(similar === undefined ? [] : [unknown.with(-1, similar)]),
+    ...likelyPaths(unknown, data).map((path) => parsePath(path)!),
+  ];
+  const rest = written.slice(unknown.length);
+  const parent = parents.find((path) => !('missing' in optionAt(data, [...path, ...rest], SHIPPED_CHOICES)));
+  if (parent === undefined) return undefined;
+
+  const meant = { path: formatPath([...parent, ...rest]), values: axis.values.map(({ text }) => text) };
+  if (meant.values.join().length > MAX_VALUES_LENGTH) return undefined;
+  // `operations: put` is short for one weight. Setting another weight would replace it, unless it is written as a map.
+  const word = valueAt(data, parent);
+  const dropsWord =
+    isWeight({ path: [...parent, ...rest], data, known: [] }) && typeof word === 'string' && word !== rest[0];
+  return dropsWord ? { ...meant, needs: { path: parent, value: { [word]: 1 } } } : meant;
 }

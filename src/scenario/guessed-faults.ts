@@ -1,0 +1,37 @@
+/*
+ * Recognises the names that people guess for a membership change, such as `remove-member`. They stay errors: this file only supplies
+ * their hints. The most similar name, `replace-member`, would run without complaint and do something else.
+ */
+
+import type { CheckContext } from './check-context.js';
+import { printable } from './error.js';
+import { lineToPaste, type SettingExample } from './examples.js';
+import type { Problem } from './issues.js';
+import { type KeyPath, valueAt } from './path.js';
+import type { FaultFile } from './schema.js';
+
+/** The guessed names for each value of the option `change` of `change-members`, in lower case and without separators. */
+const NAMES_BY_CHANGE: Readonly<Record<string, RegExp>> = {
+  remove: /^(?:(?:remove|delete)(?:member|node|voter)?|(?:member|node)(?:remove|removal|delete)|leave|decommission)$/,
+  add: /^(?:add(?:member|node|voter)?|(?:member|node)add|join)$/,
+};
+
+/** The hint for a fault with an unknown action, if that is a guessed name. Its line keeps the user's other keys. */
+export function guessedFaultAdvice(
+  { data, members = [] }: CheckContext,
+  { action, target }: FaultFile,
+  path: KeyPath,
+): Problem['advise'] {
+  const bareName = action.replace(/[-_ ]/g, '').toLowerCase();
+  const change = Object.keys(NAMES_BY_CHANGE).find((each) => NAMES_BY_CHANGE[each]!.test(bareName));
+  if (change === undefined) return undefined;
+
+  const fault: SettingExample = { path, value: { ...Object(valueAt(data, path)), action: 'change-members', change } };
+  // Adding a member that is in the cluster already would do nothing.
+  const isSpare = members.some(({ name, spare }) => name === target && spare);
+  const spareNote = change === 'add' && !isSpare ? ', and give the new member spare: true in cluster.members' : '';
+  return (place) => ({
+    hint: `use change-members with change: ${change}${spareNote}`,
+    examples: [printable(lineToPaste(fault, place))],
+  });
+}
