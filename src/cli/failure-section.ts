@@ -49,7 +49,7 @@ export function withFailuresFirst<Of extends ReportOfCommand>(report: Of, scenar
   const repetitions = failures.flatMap(({ repetition }) => repetition ?? []);
   const section: ReportSection = {
     ...headline,
-    cause: first.cause.replaceAll('\n', ' ') || undefined,
+    cause: first.cause || undefined,
     // With one failed assertion, the headline is the heading of its runs.
     table: { head: ['The worst runs'], rows: failures.length === 1 ? rows.slice(1) : rows },
     commands: repetitions.flatMap((each) => ('command' in each ? each.command : [])),

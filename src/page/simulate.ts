@@ -5,7 +5,7 @@
  */
 
 import { runInvestigation, withFaults } from '../analysis/judging/experiments/experiment-runner.js';
-import { type Findings, investigate } from '../analysis/judging/experiments/findings.js';
+import { type Budget, type Findings, investigate } from '../analysis/judging/experiments/findings.js';
 import { readScenario } from '../explain/read-scenario.js';
 import type { PlugIn } from '../host/plug-ins/plug-in.js';
 import { PlugInUse } from '../host/plug-ins/use.js';
@@ -81,7 +81,7 @@ function withBreakdown(settings: ResolvedScenario): ResolvedScenario {
 export interface ExperimentsJob extends Omit<ScenarioJob, 'record'> {
   readonly summary: RunSummary;
   /** The limit on the cost of the experiments, in simulated events. */
-  readonly budget: number;
+  readonly budget: Budget;
 }
 
 export type ExperimentsReply =
@@ -93,7 +93,11 @@ export function experiment({ summary, budget, ...job }: ExperimentsJob): Experim
   if (prepared.kind === 'invalid') return prepared;
   const { settings, play } = prepared;
   const findings = runInvestigation(
-    investigate(settings, summary, { replication: job.replication, budget, joinsIncidents: Number.isFinite(budget) }),
+    investigate(settings, summary, {
+      replication: job.replication,
+      ...budget,
+      joinsIncidents: Number.isFinite(budget.budget),
+    }),
     ({ faults, replication, maxEvents }) =>
       play(withFaults(settings, faults), { replication, summary: { mostEvents: maxEvents } }).summary,
   );

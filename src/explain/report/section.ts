@@ -90,7 +90,9 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
       : [
           `<p class="answer"><strong>${escapeXml(unbroken(answer))}</strong> <span>${escapeXml(unbroken(reason))}</span></p>`,
         ]),
-    ...(cause === undefined ? [] : [`<p class="answer"><span>${escapeXml(cause)}</span></p>`]),
+    ...(cause === undefined
+      ? []
+      : [`<p class="answer"><span>${escapeXml(unbroken(cause)).replaceAll('\n', '<br>')}</span></p>`]),
     '<div class="beside">',
     ...(figure === undefined ? [] : [figureHtml(figure)]),
     `<section class="card">${cardParts.join('\n')}</section>`,

@@ -7,7 +7,10 @@ export interface Verdict {
   readonly answer: string;
   /** What else was observed; empty if there is nothing to add. */
   readonly reason: string;
-  /** Which faults caused the outage or other damage, as reruns without them show; undefined without faults, and until that is known. */
+  /**
+   * Which faults caused the outage or other damage, as reruns without them show; undefined without faults, and until that is known.
+   * For a plan, it may have several lines.
+   */
   readonly cause?: string | undefined;
   /** The metric that the answer gives; undefined if there is none. */
   readonly figure: VerdictMetric | undefined;

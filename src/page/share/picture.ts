@@ -79,7 +79,7 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
   return {
     question: askedQuestion.value,
     ...currentAnswer.value,
-    reason: sentences(currentVerdict.value!.reason, currentVerdict.value!.cause),
+    reason: sentences(currentVerdict.value!.reason, currentVerdict.value!.cause?.replace(/\n(- )?/g, ' ')),
     scenario: `${plainText(sentenceOf(settings, { data: session.valid.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
     events: events.map(({ atUs, text }) => ({ atSec: secondsAt(recording, atUs), text })),
     metrics: keyMetricsOf(result, currentVerdict.value!.figure?.metric),

@@ -4,7 +4,7 @@
  */
 import { LRUCache } from 'lru-cache';
 import { shallowRef, watch } from 'vue';
-import { BUDGET_EVENTS, type Findings } from '../../analysis/judging/experiments/findings.js';
+import { type Budget, DEFAULT_BUDGET, type Findings, NO_BUDGET } from '../../analysis/judging/experiments/findings.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { keyOf } from '../known-runs.js';
 import { type PlayedRun, session } from '../session.js';
@@ -43,7 +43,7 @@ export function useExperiments(): void {
     session.run,
     (run, _, onCleanup) => {
       if (run === undefined || run.settings.faults.length === 0 || findings.value !== undefined) return;
-      const timer = setTimeout(() => void investigate(run, BUDGET_EVENTS), DEBOUNCE_MS);
+      const timer = setTimeout(() => void investigate(run, DEFAULT_BUDGET), DEBOUNCE_MS);
       onCleanup(() => {
         clearTimeout(timer);
         thread.stop();
@@ -56,10 +56,10 @@ export function useExperiments(): void {
 /** Runs the experiments without a budget, as `etcdsim run --explain` does. */
 export function explainFully(): Promise<void> {
   findings.value = undefined;
-  return investigate(session.run.value!, Number.POSITIVE_INFINITY);
+  return investigate(session.run.value!, NO_BUDGET);
 }
 
-async function investigate(run: PlayedRun, budget: number): Promise<void> {
+async function investigate(run: PlayedRun, budget: Budget): Promise<void> {
   const { replication } = run.result.manifest;
   const reply = await thread.run({ text: run.text, replication, summary: run.summary, budget });
   if (reply?.kind === 'found') cacheFindings(run.settings, replication, reply.findings);

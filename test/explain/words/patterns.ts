@@ -1,10 +1,10 @@
-import { DAMAGE_KINDS, WHOLE_RUN } from '../../../src/analysis/judging/experiments/damage.js';
+import { DAMAGE_KINDS, isCount, WHOLE_RUN } from '../../../src/analysis/judging/experiments/damage.js';
 import { waitsOf } from '../../../src/analysis/judging/experiments/waits.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { comparisonText } from '../../../src/explain/verdict/alternatives.js';
 import { differenceText } from '../../../src/explain/verdict/difference.js';
 import { rangeText } from '../../../src/explain/verdict/range.js';
-import { amountClause, DAMAGE_WORDS, missingClause } from '../../../src/explain/words/damage-words.js';
+import { amountClause, missingClause } from '../../../src/explain/words/damage-words.js';
 import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
 import * as why from '../../../src/explain/words/why-words.js';
 import { namesOf, RUN_METRICS } from '../../../src/run/measuring/metrics.js';
@@ -92,7 +92,7 @@ function paragraph(name: string, lines: readonly string[]): string {
 function damageParagraphs(): readonly string[] {
   return DAMAGE_KINDS.map((kind) => {
     if (kind === 'wait') return paragraph(kind, waitClauses());
-    const amounts = DAMAGE_WORDS[kind].isCount ? COUNTS : [0, 1.4 * S];
+    const amounts = isCount(kind) ? COUNTS : [0, 1.4 * S];
     return paragraph(
       kind,
       amounts.map((amount) => amountClause({ kind, window: WHOLE_RUN, limitUs: S }, amount, 'request')),

@@ -133,6 +133,20 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
+  test('gives each damaging step of a plan a line of its own, and marks a removal as one', async () => {
+    const file = join(emptyFolder(), 'plan.html');
+    await invoke('run', 'test/analysis/judging/experiments/plans/move.yaml', '--report', file);
+    const { page, troubles } = await open(browser, { file });
+    const cause = page.locator('.cause');
+    await cause.getByRole('button', { name: 'Test other combinations' }).waitFor();
+    expect(await cause.locator('.steps').evaluate((steps) => getComputedStyle(steps).whiteSpace)).toBe('pre-line');
+    const lines = (await cause.textContent())!.split('\n');
+    expect(lines.filter((line) => line.startsWith('- With the removal of'))).toHaveLength(3);
+    expect(lines.join()).not.toContain('--explain');
+    expect(await page.getByText('m3 removed', { exact: true }).count()).toBeGreaterThan(0);
+    expect(troubles).toEqual([]);
+  });
+
   test('shows the recording of a long run, and reruns it only on request', async () => {
     const text = readFileSync(new URL('../../../scenarios/hello.yaml', import.meta.url), 'utf8');
     const ran = simulate({ text, replication: 0, version: '', record: true });

@@ -16,7 +16,7 @@
  * Nothing is simulated here. `yield* runner.need(...)` asks the caller for runs, and `runner.run(...)` looks one up.
  */
 
-import { amountOf, type Damage, exceeds, isRelative, WHOLE_RUN } from './damage.js';
+import { amountOf, type Damage, exceeds, isOfRequests, isRelative, WHOLE_RUN } from './damage.js';
 import {
   ALL_SEEDS,
   type ExperimentRunner,
@@ -80,8 +80,7 @@ export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Su
   if (subsets.length === 0) subsets = yield* minimalSubsets(test, runner.all);
 
   // 4. If a rare damage hits few requests, a combination of faults probably reproduces it by chance. Only single faults count then.
-  const hitsFewRequests =
-    ['failed', 'unanswered', 'unsent', 'slow'].includes(damage.kind) && damage.amount < FEW_REQUESTS;
+  const hitsFewRequests = isOfRequests(damage.kind) && damage.amount < FEW_REQUESTS;
   if (isRare && hitsFewRequests) subsets = subsets.filter((subset) => subset.length === 1);
 
   return { source: subsets.length === 0 ? 'chance' : 'faults', subsets, ...counts };

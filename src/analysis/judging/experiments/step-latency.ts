@@ -1,0 +1,55 @@
+/*
+ * Finds out whether a step of a plan (plan.ts) raises the mean latency. Such a step may make no request slow enough to count as
+ * damage, and the mean of the whole run hides it if it is short. steps.ts therefore compares the mean in windows around the step.
+ *
+ * Example: a delay on the leader from 10 to 20 s raises the mean latency in that window from 1.4 to 55 ms.
+ */
+
+import { sum } from 'd3-array';
+import { requestsIn } from '../../../run/summary/slices.js';
+import type { RunSummary, Slice, Span } from '../../../run/summary/summary.js';
+import { exceeds, slicesIn } from './damage.js';
+import type { Step } from './plan.js';
+
+/** The window after a step reaches to the first step that is due at least this much later. */
+const MIN_WINDOW_US = 5_000_000;
+/** A rise must show in each of this many parts of a window, so that a few outliers are not taken for a higher level. */
+const PARTS = 4;
+const MIN_REQUESTS_PER_PART = 5;
+const MIN_RISE_FACTOR = 1.25;
+
+/** The windows in which a step may raise the latency: while it acts, and afterwards. Either may be missing. */
+export function latencyWindowsOf({ atUs, endUs }: Step, steps: readonly Step[], run: RunSummary): readonly Span[] {
+  const untilNextStep = (fromUs: number): Span => {
+    const next = steps.find((step) => step.atUs >= fromUs + MIN_WINDOW_US);
+    return { fromUs, toUs: Math.min(next?.atUs ?? run.endUs, run.endUs) };
+  };
+  // A later step may undo the effect of a fault that never ends.
+  if (endUs >= run.endUs) return [untilNextStep(atUs)];
+  return endUs === atUs ? [untilNextStep(atUs)] : [{ fromUs: atUs, toUs: endUs }, untilNextStep(endUs)];
+}
+
+/** The mean latency of the requests that were sent in a window, whatever their outcome, µs. It is NaN if there are none. */
+export function meanLatencyUs(run: RunSummary, window: Span): number {
+  return meanOf(slicesIn(run, window));
+}
+
+/** Whether a run's mean latency is noticeably above `usualUs` throughout a window. */
+export function isSteadilyAbove(run: RunSummary, window: Span, usualUs: number): boolean {
+  const slices = slicesIn(run, window);
+  const requestsPerPart = sum(slices, requestsIn) / PARTS;
+  if (requestsPerPart < MIN_REQUESTS_PER_PART) return false;
+
+  // The parts have about the same number of requests. A slice is never split, so some parts may stay empty.
+  const parts = Array.from({ length: PARTS }, (): Slice[] => []);
+  let earlierRequests = 0;
+  for (const slice of slices) {
+    parts[Math.floor(earlierRequests / requestsPerPart)]!.push(slice);
+    earlierRequests += requestsIn(slice);
+  }
+  return parts.map(meanOf).every((us) => exceeds('latency', us, usualUs) && us > MIN_RISE_FACTOR * usualUs);
+}
+
+function meanOf(slices: readonly Slice[]): number {
+  return sum(slices, ({ waitUs }) => waitUs) / sum(slices, requestsIn);
+}

@@ -1,0 +1,110 @@
+/*
+ * Step-by-step verdicts on simulated plans. Simpler rules give false statements about the plans in plans/.
+ */
+// @module-tag long
+
+import { readFileSync } from 'node:fs';
+import { sum } from 'd3-array';
+import { expect, test } from 'vitest';
+import { stepByStep } from './step-by-step.js';
+
+const plan = (name: string): string => readFileSync(new URL(`plans/${name}.yaml`, import.meta.url), 'utf8');
+
+const withSteps = (rate: string, ...faults: readonly string[]): string => `
+  name: plan
+  cluster: { members: 3, leader: m1, disk: ssd }
+  workload: { kind: open-loop, operations: put, rate: ${rate} }
+  faults: [${faults.join(', ')}]
+  stop: { after: 90s }`;
+
+test.each(['reboots', 'quick-reboots'])('in %s, each reboot gets its share of one episode of failures', (name) => {
+  const { steps, summary, blamed } = stepByStep(plan(name));
+  const shares = steps.slice(0, 3).map(({ adds }) => adds.find(({ measure }) => measure.kind === 'failed')!.amount);
+  expect(blamed).toEqual([0, 1, 2]);
+  expect(sum(shares)).toBe(summary.metrics['errors']);
+  for (const share of shares) expect(share).toBeGreaterThan(sum(shares) / 4);
+});
+
+test.each([
+  ['lossy-leader', [0]],
+  ['all-lossy', [0, 1]],
+] as const)('in %s, no compaction or backup is blamed for the outages of packet loss', (name, guilty) => {
+  for (const replication of [0, 5]) expect(stepByStep(plan(name), replication).blamed).toEqual(guilty);
+});
+
+test('restarts are not blamed for the slow requests of a lossy network', () => {
+  const { steps, cause } = stepByStep(plan('lossy-restarts'));
+  expect(steps.flatMap(({ adds }) => adds).filter(({ measure }) => measure.kind === 'slow')).toEqual([]);
+  expect(cause).toMatch(/Not traced to a step: .*the slow responses\. Without any step, \d+ successful requests take/);
+});
+
+test('a step that harms only together with an earlier one is named with it', () => {
+  expect(stepByStep(plan('slow-then-crash')).cause).toMatch(
+    /^- With m3's crash \(25 to 40 s\) during m2's slow disk, [\d,]+ successful requests take over 100 ms\.$/m,
+  );
+});
+
+test('the removals of a move are named as the steps that fail requests', () => {
+  const { cause, blamed } = stepByStep(plan('move'));
+  for (const member of ['m1', 'm2', 'm3']) {
+    expect(cause).toMatch(new RegExp(`^- With the removal of ${member} \\(at \\d+ s\\), \\w+ requests fail\\.$`, 'm'));
+  }
+  // The first learner neither fails a request nor becomes part of the nearest quorum.
+  expect(blamed).not.toContain(0);
+});
+
+test.each([60, 3])(
+  'a delay that only raises the latency for %i s is found, with the latency that it adds',
+  (seconds) => {
+    const { steps, blamed } = stepByStep(
+      withSteps(
+        '100/s',
+        '{ at: 5s, action: compact, target: m2 }',
+        `{ at: 10s, action: egress-delay, target: m1, delay: 40ms, for: ${seconds}s }`,
+        '{ at: 30s, action: save-snapshot, target: m3 }',
+      ),
+    );
+    expect(blamed).toEqual([1]);
+    // Every write waits for the delay of the leader at least once, and at most twice.
+    const [{ measure, amount, insteadOf }] = steps[1]!.adds as [(typeof steps)[0]['adds'][0]];
+    expect(measure).toEqual({ kind: 'latency', window: { fromUs: 10e6, toUs: (10 + seconds) * 1e6 } });
+    expect(amount - insteadOf).toBeGreaterThan(40_000);
+    expect(amount - insteadOf).toBeLessThan(85_000);
+  },
+);
+
+test('a step is charged only with the damage until a later step repairs it', () => {
+  const { steps, summary } = stepByStep(
+    withSteps('50/s', '{ at: 10s, action: power-off, target: m3 }', '{ at: 20s, action: replace-member, target: m3 }'),
+  );
+  expect(steps.map(({ adds }) => adds.find(({ measure }) => measure.kind === 'failed')?.amount)).toEqual([
+    summary.metrics['errors'],
+    undefined,
+  ]);
+});
+
+test('the restart that restores the quorum is not blamed for the requests that had waited for it', () => {
+  const { blamed } = stepByStep(
+    `${withSteps(
+      '50/s',
+      '{ at: 10s, action: pause, target: m2 }',
+      '{ at: 15s, action: pause, target: m3 }',
+      '{ at: 19s, action: restart, target: m3 }',
+      '{ at: 25s, action: restart, target: m2 }',
+    )}
+  allow-quorum-loss: true`,
+  );
+  expect(blamed).toEqual([0, 1]);
+});
+
+test('a crash that is the first step is not taken for earlier damage', () => {
+  const faults = ['{ at: 10s, action: pause, target: m1, for: 5s }', '{ at: 40s, action: compact, target: m2 }'];
+  expect(stepByStep(withSteps('50/s', ...faults)).blamed).toEqual([0]);
+});
+
+test('nothing is run for a database that was full before the first step', () => {
+  const text = readFileSync(new URL('../../../../scenarios/full-database.yaml', import.meta.url), 'utf8');
+  const { runs, cause } = stepByStep(text);
+  expect(cause).toMatch(/^All of this damage began before the first step, which is due at 60 s\./);
+  expect(runs).toBe(0);
+});

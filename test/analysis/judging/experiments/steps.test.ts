@@ -1,0 +1,143 @@
+/* Tests the step-by-step verdict with synthetic runs. Step i is due at 10 (i + 1) s, and each run has 1,000 events. */
+
+import { expect, test } from 'vitest';
+import { runInvestigation, type Subset } from '../../../../src/analysis/judging/experiments/experiment-runner.js';
+import { type Budget, investigate } from '../../../../src/analysis/judging/experiments/findings.js';
+import { verdictOf } from '../../../../src/explain/verdict/verdict.js';
+import { parseScenario } from '../../../../src/index.js';
+import { Slices } from '../../../../src/run/summary/slices.js';
+import { NO_SUMMARY, type RunSummary } from '../../../../src/run/summary/summary.js';
+
+const EVENTS = 1000;
+
+interface Harm {
+  /** How many requests fail, by the second in which they are sent. */
+  readonly failures?: Readonly<Record<number, number>>;
+  /** The latency of the requests that are sent in a second; default: 1 ms. */
+  readonly latencyUs?: (second: number) => number;
+}
+
+function verdict(
+  count: number,
+  harmOf: (faults: Subset, seed: number) => Harm,
+  budget: Budget = { budget: 100 * EVENTS, fullBudget: 0 },
+) {
+  const lines = Array.from({ length: count }, (_, i) => `{ at: ${10 * (i + 1)}s, action: compact, target: m1 }`);
+  const { settings } = parseScenario(
+    `{ name: s, workload: { kind: idle }, stop: { after: 60s }, faults: [${lines.join()}] }`,
+  );
+  const run = (faults: Subset, seed: number): RunSummary => {
+    const { failures = {}, latencyUs = () => 1000 } = harmOf(faults, seed);
+    const slices = new Slices();
+    for (let tenth = 0; tenth < 600; tenth++) slices.add(tenth * 1e5, latencyUs(tenth / 10), 'succeeded');
+    for (const [second, failed] of Object.entries(failures)) {
+      for (let i = 0; i < failed; i++) slices.add(Number(second) * 1e6, 1000, 'failed');
+    }
+    const moments = [{ kind: 'became-leader', atUs: -1, member: 'm1', term: 1 }] as const;
+    return { ...NO_SUMMARY, events: EVENTS, endUs: 60e6, moments, slices: slices.finished(), sliceUs: slices.sliceUs };
+  };
+  let runs = 0;
+  const summary = run([...lines.keys()], 0);
+  const findings = runInvestigation(investigate(settings, summary, { replication: 0, ...budget }), (experiment) => {
+    runs++;
+    return run(experiment.faults, experiment.replication);
+  });
+  const cause = verdictOf({ settings, summary }, findings).cause!;
+  return { findings, runs, cause, stepLines: cause.split('\n').filter((line) => line.startsWith('- ')) };
+}
+
+/** Each of these steps fails some requests when it is due. */
+const failing = (countsByStep: Readonly<Record<number, number>>) => (faults: Subset) => ({
+  failures: Object.fromEntries(faults.map((fault) => [10 * (fault + 1), countsByStep[fault] ?? 0])),
+});
+
+test('each step that did damage has a line of its own, and each step takes one run', () => {
+  const { stepLines, runs, cause } = verdict(4, failing({ 0: 200, 2: 2 }));
+  expect(stepLines).toEqual([
+    '- With the compaction (due at 10 s), 200 requests fail.',
+    '- With the compaction (due at 30 s), two requests fail.',
+  ]);
+  expect(cause).toContain('No damage was traced to the other two steps.');
+  expect(runs).toBe(4);
+});
+
+test('a plan without traced damage gets no all-clear', () => {
+  const { cause } = verdict(3, () => ({}));
+  expect(cause).toContain('No damage was traced to any of the three steps.');
+  expect(cause).not.toMatch(/harmless|alone|did (no|visible) damage/);
+});
+
+test('a single fault gets no verdict by steps', () => {
+  expect(verdict(1, failing({ 0: 50 }))).toMatchObject({ findings: { kind: 'over-budget' }, runs: 0 });
+  expect(verdict(1, failing({ 0: 50 })).findings).not.toHaveProperty('stepwise');
+});
+
+test('a full investigation that fits its budget has the same findings as one without a budget', () => {
+  const unlimited = verdict(2, failing({ 0: 50 }), { budget: Number.POSITIVE_INFINITY });
+  const fitting = verdict(2, failing({ 0: 50 }), { budget: 100 * EVENTS, fullBudget: unlimited.runs * EVENTS });
+  expect(fitting.findings).toEqual(unlimited.findings);
+  expect(fitting.findings.kind).toBe('shown');
+});
+
+test.each([3, 4, 10, 19, 21, 30])('a budget of %i runs is the total for both kinds of investigation', (budgetRuns) => {
+  const harm = (faults: Subset, seed: number): Harm => ({ failures: { 45: 10 + seed + 40 * faults.length ** 2 } });
+  expect(verdict(4, harm, { budget: budgetRuns * EVENTS }).runs).toBeLessThanOrEqual(budgetRuns);
+});
+
+test('where failures occur anyway, a step is blamed only if all five seeds agree', () => {
+  const harm = (isGuiltyWith: (seed: number) => boolean) => (faults: Subset, seed: number) => ({
+    failures: { 25: 10 + (faults.includes(1) && isGuiltyWith(seed) ? 90 : 0) },
+  });
+  expect(
+    verdict(
+      2,
+      harm(() => true),
+    ).stepLines,
+  ).toEqual(['- With the compaction (due at 20 s), 90 requests fail.']);
+  expect(
+    verdict(
+      2,
+      harm((seed) => seed !== 4),
+    ).stepLines,
+  ).toEqual([]);
+});
+
+test('the failures that no step accounts for are counted', () => {
+  const { cause } = verdict(2, (faults) => ({ failures: { 25: 10 + (faults.includes(1) ? 90 : 0) } }));
+  expect(cause).toContain('Not traced to a step: 10 of the 100 failures. Without any step, ten requests fail.');
+});
+
+test("an earlier step is not charged with a later step's unconfirmed failures", () => {
+  const { stepLines, cause } = verdict(2, (faults) => ({ failures: { 25: [0, 100, 120][faults.length]! } }));
+  expect(stepLines).toEqual(['- With the compaction (due at 10 s), 100 requests fail.']);
+  expect(cause).toContain('Not traced to a step: 20 of the 120 failures.');
+});
+
+test('if the budget runs out for one step, the verdict says so, and keeps what it has shown of the others', () => {
+  const harm = (faults: Subset): Harm => ({ failures: { 25: [0, 100, 300][faults.length]! } });
+  const { stepLines, cause } = verdict(2, harm, { budget: 3 * EVENTS });
+  expect(stepLines).toHaveLength(1);
+  expect(cause).toContain('It would take too long to finish the experiments on the compaction (due at 20 s).');
+  expect(cause).not.toContain('No damage was traced');
+});
+
+test('nothing is run if all damage began before the first step', () => {
+  const { runs, cause } = verdict(3, () => ({ failures: { 2: 50 } }));
+  expect(cause).toMatch(/^All of this damage began before the first step, which is due at 10 s\./);
+  expect(runs).toBe(0);
+});
+
+test('earlier damage does not hide a step that raises the latency', () => {
+  const { stepLines } = verdict(3, (faults) => ({
+    failures: { 2: 50 },
+    latencyUs: (second) => (faults.includes(1) && second >= 20 && second < 30 ? 40_000 : 1000),
+  }));
+  expect(stepLines).toEqual([
+    '- With the compaction (due at 20 s), the mean latency from 20 to 30 s is 40 ms instead of 1 ms.',
+  ]);
+});
+
+test('one outlier is not taken for a higher latency', () => {
+  const latencyUs = (faults: Subset) => (second: number) => (faults.includes(1) && second === 22 ? 500_000 : 1000);
+  expect(verdict(3, (faults) => ({ latencyUs: latencyUs(faults) })).stepLines).toEqual([]);
+});
