@@ -22,6 +22,7 @@ export function recordEvents(observations: Observations): RunEvents {
     resumedUs: [] as number[],
     components: [] as ComponentEvent[],
     injectionUs: undefined as number | undefined,
+    lastFaultEventUs: undefined as number | undefined,
   };
   observations.subscribe('roles', ({ kind, atUs }) => {
     if (kind === 'became-leader') events.electedUs.push(atUs);
@@ -32,6 +33,7 @@ export function recordEvents(observations: Observations): RunEvents {
   observations.subscribe('faults', (event) => {
     if (event.kind !== 'fault-struck' && event.kind !== 'fault-ended') return;
     events.injectionUs ??= event.atUs;
+    events.lastFaultEventUs = event.atUs;
     if (!SLOWING_EFFECTS.includes(event.effect))
       events[event.kind === 'fault-struck' ? 'stoppedUs' : 'resumedUs'].push(event.atUs);
   });

@@ -21,6 +21,8 @@ export interface Span {
 export interface Disturbances {
   /** When the first fault was injected; undefined until then. */
   readonly injectionUs: number | undefined;
+  /** When a fault of any kind last began or ended; undefined until the first fault. */
+  readonly lastFaultEventUs: number | undefined;
   /** When members became the leader. */
   readonly electedUs: readonly number[];
   /** When faults began that may stop writes, and not merely slow them; and when they ended. */
@@ -60,6 +62,11 @@ const SLOWNESS_LIMITS = { marginUs: 1_000_000, maxUs: 5_000_000 };
 const BLIND_SPOT_US = 5_000_000;
 /** This many requests are evidence about the whole cluster, and not just about the members that the balancer happened to pick. */
 const MANY_REQUESTS = 10;
+/**
+ * How many stalled or failed requests since the last success show that a run ends in an outage. One is enough within
+ * `recentUs` of a fault's beginning or end. Later, one or two may just have gone to a member that still hangs.
+ */
+const OPEN_OUTAGE_EVIDENCE = { recentUs: 5_000_000, afterRecentFault: 1, later: 3 };
 
 interface Gap extends Span {
   /** The latest send time among the requests that succeeded before the gap. Requests that were sent earlier have been overtaken. */
@@ -149,6 +156,7 @@ export class WriteOutages {
     const run = { ...this.disturbances, ...ending };
     const { endUs, injectionUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
     const hasFaults = injectionUs <= endUs;
+    const minStalled = minStalledRequests(run);
     const usual = this.beforeFaults.usual();
 
     // Search the gaps between successful writes, and the gaps between successful requests of any kind.
@@ -170,7 +178,7 @@ export class WriteOutages {
       return {
         gaps,
         spans: outages.flat(),
-        isOpen: outages.at(-1)!.length > 0 || (hasFaults && gaps.at(-1)!.held.some(isStalled)),
+        isOpen: outages.at(-1)!.length > 0 || gaps.at(-1)!.held.filter(isStalled).length >= minStalled,
       };
     });
     // Merge both results. An outage that seems to begin just before the first fault begins with it: until then, its requests were
@@ -188,6 +196,13 @@ export class WriteOutages {
       isThin: writes!.gaps.some((gap) => hasBlindSpot(gap, spans, run)),
     };
   }
+}
+
+/** The number of stalled requests at the end of a run that leave an outage open, however short it is. Infinite without faults. */
+function minStalledRequests({ lastFaultEventUs, endUs }: Circumstances): number {
+  if (lastFaultEventUs === undefined || lastFaultEventUs > endUs) return Number.POSITIVE_INFINITY;
+  const { recentUs, afterRecentFault, later } = OPEN_OUTAGE_EVIDENCE;
+  return endUs - lastFaultEventUs <= recentUs ? afterRecentFault : later;
 }
 
 /** The parts of a gap between successes that count as outages, by the definition at the top of this file. */

@@ -11,6 +11,7 @@ type Write = readonly [tookMs: number, outcome?: SeenRequest['outcome']];
 function outagesOf(writes: readonly Write[], disturbances: Partial<Disturbances>): Outages {
   const outages = new WriteOutages(0, {
     injectionUs: undefined,
+    lastFaultEventUs: undefined,
     electedUs: [],
     stoppedUs: [],
     resumedUs: [],
@@ -50,5 +51,31 @@ test.each<[string, boolean, Write[]]>([
   ['only a failed write took 2 s', true, [...FAST_WRITES, [2000, 'failed'], ...FAST_WRITES]],
 ])('if %s before the fault, a final wait of 0.9 s is an open outage: %s', (_, isOpen, before) => {
   const injectionUs = sum(before, ([tookMs]) => tookMs * 1000);
-  expect(outagesOf([...before, [2], [900, 'unanswered']], { injectionUs }).isOpen).toBe(isOpen);
+  const faults = { injectionUs, lastFaultEventUs: injectionUs };
+  expect(outagesOf([...before, [2], [900, 'unanswered']], faults).isOpen).toBe(isOpen);
+});
+
+/** A fault begins at 0.1 s. Writes then succeed for `calmMs`, and the run ends with the `last` writes. */
+const endingWith = (calmMs: number, last: readonly Write[], disturbances: Partial<Disturbances> = {}): Outages =>
+  outagesOf([...FAST_WRITES, ...repeated(calmMs / 2, [2]), ...last], {
+    injectionUs: 100_000,
+    lastFaultEventUs: 100_000,
+    ...disturbances,
+  });
+
+test.each<[string, number, boolean, Write[]]>([
+  ['one stalled write', 4600, true, [[300, 'unanswered']]],
+  ['one stalled write', 4800, false, [[300, 'unanswered']]],
+  ['one failed write', 4600, true, [[2, 'failed']]],
+  ['two failed writes', 20_000, false, repeated(2, [2, 'failed'])],
+  ['three failed writes', 20_000, true, repeated(3, [2, 'failed'])],
+  ['two failed writes and a stalled write', 20_000, true, [...repeated(2, [2, 'failed']), [300, 'unanswered']]],
+  ['three failed writes with a success among them', 20_000, false, [[2, 'failed'], [2], ...repeated(2, [2, 'failed'])]],
+  ['one write that has waited long enough to be an outage', 20_000, true, [[1100, 'unanswered']]],
+])('a run that ends with %s, %d ms after its fault, has an open outage: %s', (_, calmMs, isOpen, last) => {
+  expect(endingWith(calmMs, last).isOpen).toBe(isOpen);
+});
+
+test('one stalled write is an open outage if a later fault has just begun or ended', () => {
+  expect(endingWith(20_000, [[300, 'unanswered']], { lastFaultEventUs: 19_000_000 }).isOpen).toBe(true);
 });
