@@ -5,8 +5,10 @@
  */
 
 import { groupBy } from '../../engine/index.js';
+import { isUpkeep } from '../measuring/request-tracker.js';
 import { Sample } from '../measuring/sample.js';
 import { dueUsOf, LatencySampler, type UsualLatency } from '../measuring/usual-latency.js';
+import { MIN_MEASURED_OUTAGE_US } from '../measuring/write-outages.js';
 import type { RunResult } from '../result.js';
 import { meanLatencyMs, type RequestGroup } from './lasting-change.js';
 import type { RunTimes, SeenRequest } from './request-log.js';
@@ -56,7 +58,7 @@ export interface LatencyQuantiles {
 /** @param requests in the order in which they ended */
 export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
   const answered = requests.filter(({ outcome }) => outcome === 'succeeded');
-  const limits = [...groupBy(answered, ({ kind }) => kind)].map(([kind, own]) => [kind, limitUs(own)]);
+  const limits = [...groupBy(answered, ({ kind }) => kind)].map(([kind, own]) => [kind, limitUs(kind, own)]);
   const failed = requests.filter(({ outcome }) => outcome === 'failed').length;
   const sampler = new LatencySampler();
   for (const request of requests) sampler.add(request);
@@ -80,9 +82,15 @@ export function asGroup(request: SeenRequest): RequestGroup {
   return { sentUs: dueUsOf(request), count: 1, waitUs: waitUsOf(request), hasFailure: request.outcome !== 'succeeded' };
 }
 
-/** The latency above which a request of this kind is slow: 1.5 times p99, plus 1 ms. */
-function limitUs(requests: readonly SeenRequest[]): number {
-  return 1.5 * sampleOf(requests).quantile(0.99) + 1000;
+/**
+ * The latency above which a request of this kind is slow: 1.5 times p99, plus a margin of 1 ms.
+ *
+ * Housekeeping requests get a margin of 0.2 s, since no caller waits for them. For example, a lease's keep-alives take an extra
+ * hop for good once their member no longer leads, which harms nobody.
+ */
+function limitUs(kind: string, requests: readonly SeenRequest[]): number {
+  const marginUs = isUpkeep(kind) ? MIN_MEASURED_OUTAGE_US : 1000;
+  return 1.5 * sampleOf(requests).quantile(0.99) + marginUs;
 }
 
 /** @returns undefined without requests */

@@ -79,3 +79,40 @@ stop: { after: 10m }
     expect(failedRuns(NO_WRITES_GATE, inOutage)).toHaveLength(inOutage.length);
   });
 });
+
+describe('recovery', () => {
+  /** After an election, the member that holds the keep-alive stream may have to ask another member for each renewal. */
+  const LEASES = `
+name: leases
+cluster: { members: 3, disk: ssd }
+network: { members: { egress: { delay: 1ms } } }
+workload:
+  kind: mixed
+  streams:
+    writes: { operation: put, rate: 20/s, timeout: 2s }
+    leases: { operation: lease, callers: 20 }
+faults: [{ at: 3s, action: crash, target: leader, for: 5s }]
+measure: [recovery]
+stop: { after: 40s }
+`;
+  const RECOVERY_GATE: Assertion = { text: 'recovery < 15s', metric: 'recovery', comparison: '<', limit: 15 };
+  const recoveriesOf = (set: Settings) => runsOf(LEASES, set, 6).map(({ metrics }) => metrics['recovery']!);
+
+  test('passes if the leader was down for 5 s, although keep-alives take an extra hop afterwards', () => {
+    expect(failedRuns(RECOVERY_GATE, runsOf(LEASES, {}, 6)).map(({ finding }) => finding)).toEqual([]);
+  });
+
+  test('does not grow with the length of a run that holds leases', () => {
+    expect(recoveriesOf({ 'stop.after': '80s' })).toEqual(recoveriesOf({}));
+  });
+
+  test('lasts as long as keep-alives are held up, even if nobody writes', () => {
+    const set = {
+      'cluster.leader': 'm1',
+      'workload.streams': '{ leases: { operation: lease, ttl: 9s, callers: 20, connections: 20, count: 20 } }',
+      'stop.when-done': 'false',
+      faults: '[{ at: 3s, action: egress-delay, target: m1, delay: 400ms, for: 20s }]',
+    };
+    for (const { value } of recoveriesOf(set)) expect(value).toBeGreaterThan(15);
+  });
+});
