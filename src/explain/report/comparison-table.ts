@@ -19,7 +19,7 @@ import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js'
 import { trendRows } from './course-answer.js';
 import { gridTitle, unitText } from './grid.js';
 import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from './successful-latency.js';
-import { meansOf, type SweepComparison, weakestRow } from './sweep-comparison.js';
+import { meansOf, quotedRows, type SweepComparison } from './sweep-comparison.js';
 
 export interface ComparisonTable {
   readonly title: string;
@@ -106,10 +106,8 @@ const MAX_ROWS = 40;
 
 /** Shortens a long table. Rows that the summary quotes have priority, then rows with unfinished runs, then the first rows. */
 function shownRows(comparison: SweepComparison): readonly AxisComparison[] {
-  const { rows, findings } = comparison;
-  const shown = new Set([...findings.flatMap(({ quoted }) => quoted), ...trendRows(comparison)]);
-  const weakest = weakestRow(comparison);
-  if (weakest !== undefined) shown.add(weakest);
+  const { rows } = comparison;
+  const shown = new Set([...quotedRows(comparison), ...trendRows(comparison)]);
   const unfinished = rows.filter(({ own, reference }) => own?.isLowerBound || reference?.isLowerBound);
   for (const row of [...unfinished, ...rows]) {
     if (shown.size >= MAX_ROWS) break;
@@ -126,7 +124,8 @@ function factorField(factor: Ratio | undefined): string {
   return factor.ciLow < factor.ciHigh ? `${value} [${low}, ${high}]` : value!;
 }
 
-function resultField({ outcome }: AxisComparison, { isSpeed }: SweepComparison): string {
+/** A row's result in a few words, such as `faster` or `not significant`. */
+export function resultField({ outcome }: AxisComparison, { isSpeed }: SweepComparison): string {
   // Short forms, since phrases such as "no significant difference" would wrap in a terminal.
   if (outcome.kind === 'no-significant-difference') return 'not significant';
   if (outcome.kind === 'different' && !outcome.isMaterial) return 'not material';

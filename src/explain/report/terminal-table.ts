@@ -24,7 +24,7 @@ import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH, resultFields } 
 import { gridTitle, unitText } from './grid.js';
 import { nameBy } from './plotted.js';
 import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from './successful-latency.js';
-import { meansOf, type ShownMean, type SweepComparison, weakestRow } from './sweep-comparison.js';
+import { meansOf, quotedRows, type ShownMean, type SweepComparison } from './sweep-comparison.js';
 
 /** A grid with more compared cells has its values side by side. */
 const MAX_LISTED_CELLS = 8;
@@ -74,15 +74,13 @@ function estimateText(estimate: Estimate, unit: string): string {
 }
 
 function sideBySide(comparison: SweepComparison): ComparisonTable {
-  const { grid, axis, otherAxes, rows, factorKind, reference, findings, hiddenRows } = comparison;
+  const { grid, axis, otherAxes, rows, factorKind, reference, hiddenRows } = comparison;
 
   // A line has the cells that differ in the compared axis alone. Those that the summary quotes are always shown.
   const all = [...groupBy(rows, ({ cell }) => JSON.stringify(otherAxes.map(({ path }) => cell[path]))).values()];
   const withAnyOf = (some: readonly AxisComparison[]) => all.filter((line) => line.some((row) => some.includes(row)));
   const wanted = hiddenRows ? withAnyOf(hiddenRows) : all;
-  const weakest = hiddenRows ? undefined : weakestRow(comparison);
-  const quotedRows = findings.flatMap(({ quoted }) => quoted).concat(weakest ?? []);
-  const kept = [...new Set([...withAnyOf(quotedRows), ...wanted])].slice(0, MAX_LINES);
+  const kept = [...new Set([...withAnyOf(quotedRows(comparison)), ...wanted])].slice(0, MAX_LINES);
   const lines = all.filter((line) => kept.includes(line));
 
   const textOf = (mean: ShownMean | undefined): string =>
