@@ -1,0 +1,46 @@
+/*
+ * The summary of a *failed gate*: a sweep in which an assertion fails. It says where the assertions fail, and what to do about
+ * runs that could not be checked. It does not say which cell is better, as the full summary does (sweep-answer.ts).
+ *
+ * A *cell* is one combination of the settings that the sweep varies. A run is *unchecked* if it does not show whether an
+ * assertion holds, for example because it ended during an outage.
+ */
+
+import type { Assertion } from '../../analysis/judging/assertions.js';
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { failedRuns } from '../../analysis/judging/judgement.js';
+import { estimateOf } from '../../analysis/statistics/estimate.js';
+import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.js';
+import { isLoadPart, notInjectedIn } from '../../run/measuring/not-injected.js';
+import { sentences } from '../../words/list.js';
+import { assertionAnswer } from './assertion-answer.js';
+import type { Headline } from './section.js';
+import { analysisOf, type SweptScenario } from './swept-scenario.js';
+
+/** Undefined if no assertion fails. */
+export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
+  const { cells, assertions = [] } = swept;
+  if (assertions.every((assertion) => failedRuns(assertion, cells).length === 0)) return undefined;
+  // The grid may have its metric in kB or MB, but limits are in bytes.
+  const { answer, reason } = assertionAnswer({ ...analysisOf(swept).grid, cells }, assertions)!;
+  const hints = assertions.flatMap((assertion) =>
+    failedRuns(assertion, cells)
+      .filter(({ finding }) => finding.kind === 'not-checked')
+      .map(({ run }) => uncheckedHint(assertion, run)),
+  );
+  return { answer, reason: sentences(reason, ...new Set(hints)) };
+}
+
+/** What to change so that an unchecked run decides the assertion. */
+function uncheckedHint({ metric }: Assertion, run: CellResult): string {
+  const [missed] = notInjectedIn(run.metrics);
+  if (missed?.reason === 'never-injected') return 'Check that each fault is due before the run ends, and has a target.';
+  if (missed?.reason === 'refused') return 'If etcd is meant to refuse the operation, assert operations_refused = 1.';
+  // The failed assertion itself advises `stop.when-done`.
+  if (missed?.isPreempted) return '';
+  if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
+
+  // The metric is a lower bound, or the run ended before it was measured.
+  const found = run.metrics[metric];
+  return found === undefined ? LONGER_RUN_HINT : finishingHint([estimateOf([run], { metric, unit: found.unit })]);
+}
