@@ -21,13 +21,18 @@ import type { Member } from '../../model/etcd/index.js';
 import type { CheckClients } from './clients.js';
 import { VALUE_BYTES } from './grammar.js';
 
-/** No other request of a run uses `KEY`, `QUIET_KEY` or `ABSENT_LEASE_ID`. */
+/** No other request of a run uses `KEY`, `QUIET_KEY` or the lease IDs from `LEASE_ID_BASE` to `ABSENT_LEASE_ID`. */
 const KEY = 'served';
 /** Nothing writes this key. */
 const QUIET_KEY = 'never-written';
 /** The errors that count as served. */
 const ACCEPTED_ERRORS = [...STATE_ERRORS, ETCD_ERRORS.notLeader.text];
 const ABSENT_LEASE_ID = 999;
+/**
+ * Each member is asked to grant this ID plus its member ID. Without a fixed ID, every attempt that times out would add a lease,
+ * and the checkpoints of those leases can keep a distant follower from ever catching up.
+ */
+const LEASE_ID_BASE = 900;
 const PUT: PutRequest = { kind: 'put', key: KEY, value: { text: 'yes', sizeBytes: VALUE_BYTES } };
 
 const LEARNER_REQUESTS: Readonly<Record<string, Request>> = {
@@ -35,18 +40,19 @@ const LEARNER_REQUESTS: Readonly<Record<string, Request>> = {
   'status request': { kind: 'status' },
 };
 
-const VOTER_REQUESTS: Readonly<Record<string, Request>> = {
+const voterRequests = ({ id, name }: Member): Readonly<Record<string, Request>> => ({
   put: PUT,
   'linearizable read': { kind: 'range', key: KEY },
   delete: { kind: 'delete-range', key: KEY },
   transaction: { kind: 'txn', compares: [], success: [PUT], failure: [] },
   compaction: { kind: 'compact', revision: 1 },
-  'lease grant': { kind: 'lease-grant', ttlSec: 3600 },
+  'lease grant': { kind: 'lease-grant', leaseId: LEASE_ID_BASE + id, ttlSec: 3600 },
   'lease renewal': { kind: 'lease-keep-alive', leaseId: ABSENT_LEASE_ID },
   'lease revocation': { kind: 'lease-revoke', leaseId: ABSENT_LEASE_ID },
   'request for a TTL': { kind: 'lease-time-to-live', leaseId: ABSENT_LEASE_ID },
   ...LEARNER_REQUESTS,
-};
+  'MoveLeader request': { kind: 'move-leader', target: name },
+});
 
 /** A request that a member has not served yet. */
 export interface UnservedRequest {
@@ -78,8 +84,7 @@ export function askEveryMember(
   for (const member of members) {
     const client = clients.directClient(member);
     const isLearner = !member.voters.includes(member.id);
-    const moveLeader: Request = { kind: 'move-leader', target: member.name };
-    const requests = isLearner ? LEARNER_REQUESTS : { ...VOTER_REQUESTS, 'MoveLeader request': moveLeader };
+    const requests = isLearner ? LEARNER_REQUESTS : voterRequests(member);
     for (const [kind, request] of Object.entries(requests)) {
       const expected = expect(member, kind);
       const isServed = (outcome: Outcome): boolean => {
