@@ -22,6 +22,7 @@ import { type AnySchedule, LEVELS } from './levels.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 import { type RunSetup, runOnce } from './run-once.js';
 import { drawPlan, type RunPlan, runPlan, scheduleOf, varyPlan } from './run-plan.js';
+import { addSlowRecoveries, type SlowRecoveries, slowestWait } from './slow-recovery.js';
 import {
   addSituations,
   type BatchSituations,
@@ -65,6 +66,8 @@ export interface Tally {
   found: FailedSchedule | undefined;
   /** The violations that real etcd is known to have, by their cause. */
   readonly known: Record<string, KnownBehaviour>;
+  /** The runs that passed, but recovered only after the first limit of liveness. Absent if there were none. */
+  slowRecoveries?: SlowRecoveries;
   /** Runs of the core that do not count, because the *variant* (a user's change to the protocol) needed a clock. */
   abandonedRuns: number;
   /** The variant's hooks that were called in runs that count. */
@@ -191,9 +194,8 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
     const example = examples[run - first];
     const plan = example === undefined ? drawPlan(draws, level, options) : varyPlan(draws, example, options);
     const encounters = new EncounterLog(example === undefined ? 0 : example.moment.atMs + 1);
-    const { violation, known, needsClock, calledDecisions, coverage, events } = await runOnce(options, (runOptions) =>
-      runPlan(plan, { ...runOptions, encounters }),
-    );
+    const result = await runOnce(options, (runOptions) => runPlan(plan, { ...runOptions, encounters }));
+    const { violation, known, waits, needsClock, calledDecisions, coverage, events } = result;
 
     if (needsClock) {
       tally.abandonedRuns++;
@@ -203,6 +205,9 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
       for (const name of calledDecisions ?? []) tally.calledDecisions.add(name);
     }
     if (known !== undefined) addKnown(tally, { ...known, run, runs: 1 });
+    const slowWait = violation === undefined ? slowestWait(waits) : undefined;
+    if (slowWait !== undefined)
+      tally.slowRecoveries = addSlowRecoveries(tally.slowRecoveries, { runs: 1, longest: { ...slowWait, run } });
     if (violation !== undefined) tally.found = { level, run, schedule: await scheduleOf(plan, options), violation };
   }
   tally.situations[level] = counter.counted;
@@ -214,10 +219,12 @@ export function emptyTally(batch: number): Tally {
   return { batch, coverage, situations: {}, found: undefined, known: {}, abandonedRuns: 0, calledDecisions: new Set() };
 }
 
-function addTally(sum: Tally, { coverage, found, known, abandonedRuns, calledDecisions }: Tally): void {
+function addTally(sum: Tally, tally: Tally): void {
+  const { coverage, found, known, slowRecoveries, abandonedRuns, calledDecisions } = tally;
   for (const level of LEVELS) addCoverage(sum.coverage[level], coverage[level]);
   sum.found = found;
   for (const behaviour of Object.values(known)) addKnown(sum, behaviour);
+  if (slowRecoveries !== undefined) sum.slowRecoveries = addSlowRecoveries(sum.slowRecoveries, slowRecoveries);
   sum.abandonedRuns += abandonedRuns;
   for (const name of calledDecisions) sum.calledDecisions.add(name);
 }

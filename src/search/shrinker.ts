@@ -18,7 +18,10 @@ import { runOnce } from './run-once.js';
 import { type RunPlan, runPlan } from './run-plan.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 
-/** The budget of all attempts together. That is about 30 s, of which most schedules need a tenth. */
+/**
+ * The budget of all attempts together. That is about 30 s, of which most schedules need a tenth. The repetition that confirms a
+ * missed limit of liveness is not charged, since it would leave too few attempts for such schedules.
+ */
 export const MAX_EVENTS = 5_000_000;
 /** The fixed cost of one run, in events: for building a cluster, or for a run that uses plug-ins or the real etcd-io/raft. */
 const EVENTS_PER_CLUSTER = 200;

@@ -23,12 +23,18 @@ const RANDOM_BALANCER_LIMIT_FACTOR = 5;
 const WATCH_BATCH_US = 100_000;
 /** The lessor looks for expired leases every half second. The rest of this time is for the revocation to be applied. */
 const LEASE_GRACE_US = 2_000_000;
+const RECOVERED_CLUSTER = 'a leader with up-to-date followers';
 
 export class LivenessJudge {
   private readonly parts: RunParts;
   private readonly recovery: Recovery;
   /** Counts, by property, how often it could have failed. */
   private readonly occasions: Occasions;
+  private healedUs = 0;
+  /** Whether the cluster had recovered by the end of `awaitRecovery`. */
+  private hasRecoveredInTime = false;
+  /** When the clients last began to repeat a call. */
+  private retriesStartedUs = 0;
   /** When the TTL of any lease last began to run. */
   private leasesStartedUs = 0;
   /** The newest revision that a client was told of after everything was healed. */
@@ -48,6 +54,12 @@ export class LivenessJudge {
     if (kind === 'lease-started' || kind === 'lease-renewed' || kind === 'stepped-down') this.leasesStartedUs = atUs;
   }
 
+  /** Waits until the cluster has recovered. Call it when the faults have just ended. */
+  awaitRecovery(): void {
+    this.healedUs = this.parts.cluster.simulator.nowUs;
+    this.hasRecoveredInTime = this.recovery.waitFor(RECOVERED_CLUSTER, () => this.recovery.hasRecovered());
+  }
+
   /** Waits until all leases have expired. Each may need its TTL, a new leader's extension, and a second attempt at its revocation. */
   judgeLeaseEnds(): Violation | undefined {
     if (!this.parts.schedule.awaitsLeases) return undefined;
@@ -64,11 +76,15 @@ export class LivenessJudge {
       requestTimeoutUs(raft) +
       LEASE_GRACE_US;
     this.leasesStartedUs = simulator.nowUs;
-    const isOverdue = (): boolean => simulator.nowUs > this.leasesStartedUs + longestUs;
+    const isOverdue = (): boolean => simulator.nowUs > this.leasesStartedUs + this.recovery.limitFactor * longestUs;
     const remaining = (): readonly number[] => leases.filter((id) => log.state.leases.includes(id));
     this.recovery.waitUntil(() => remaining().length === 0 || isOverdue(), longestUs + this.recovery.limitUs);
     countOccasions(this.occasions, 'Lease Ends', leases.length - remaining().length);
-    if (remaining().length === 0 || !isOverdue() || !this.recovery.hasRecovered()) return undefined;
+    if (remaining().length === 0) {
+      this.recovery.recordWait('the leases to expire', { sinceUs: this.leasesStartedUs, limitUs: longestUs });
+      return undefined;
+    }
+    if (!isOverdue() || !this.recovery.hasRecovered()) return undefined;
     const text = `lease ${remaining()[0]} is still there ${longestUs / 1e6} s after the last renewal or election`;
     return { property: 'Lease Ends', atUs: simulator.nowUs, member: '', text, leaseId: remaining()[0]! };
   }
@@ -80,16 +96,22 @@ export class LivenessJudge {
    */
   serveEveryClient(): ReadonlySet<number> {
     const waiting = this.retryOnAllClients('put');
-    this.recovery.waitUntil(
+    const isServed = this.recovery.waitFor(
+      'a write by every client',
       () =>
         waiting.size === 0 &&
         this.recovery.hasRecovered() &&
         !this.recovery.requiredMembers().some(({ isJoint }) => isJoint),
     );
+    // A cluster that had not recovered before the writes has needed all the time since its faults ended.
+    if (isServed && !this.hasRecoveredInTime)
+      this.recovery.recordWait(RECOVERED_CLUSTER, { sinceUs: this.healedUs, limitUs: this.recovery.limitUs });
+
     // A rolling restart may still be going on.
     const wasRecovered = this.recovery.hasRecovered();
     if (this.recovery.areAllRequired())
-      this.recovery.waitUntil(
+      this.recovery.waitFor(
+        'the watches to catch up',
         () => this.owedEventText() === undefined && (!wasRecovered || this.recovery.hasRecovered()),
         WATCH_LIMIT_FACTOR * this.recovery.limitUs + this.watchBacklogUs(),
       );
@@ -113,6 +135,7 @@ export class LivenessJudge {
   /** Lets each client repeat a call until it succeeds. @returns a live set of those that are still trying */
   private retryOnAllClients(ask: 'put' | 'get'): ReadonlySet<number> {
     this.narrate(`every client tries a ${ask} until it succeeds`);
+    this.retriesStartedUs = this.parts.cluster.simulator.nowUs;
     const waiting = new Set<number>();
     for (let i = 0; i < this.parts.schedule.settings.clients; i++) {
       waiting.add(i);
@@ -125,7 +148,7 @@ export class LivenessJudge {
   }
 
   /** Whether there is one leader, all required members have caught up, and every call has ended. */
-  judgeCluster(healedUs: number): Violation[] {
+  judgeCluster(): Violation[] {
     const { cluster, clients } = this.parts;
     const members = this.recovery.requiredMembers();
     const { openOperations } = clients;
@@ -134,13 +157,13 @@ export class LivenessJudge {
     // entry is due only after etcd's request timeout.
     const dueUs = endUs - requestTimeoutUs(cluster.members[0]!.config.raft);
     const dueIndex = this.commits.findLast(({ atUs }) => atUs <= dueUs)?.index ?? 0;
-    return judgeLiveness({ endUs, healedUs, members, openOperations, dueIndex }, this.recovery.limitUs);
+    return judgeLiveness({ endUs, healedUs: this.healedUs, members, openOperations, dueIndex }, this.recovery.limitUs);
   }
 
   /** Checks that reads succeed again. Linearizability does not cover this: it holds even if every read fails. */
   judgeReads(): Violation | undefined {
     const waiting = this.retryOnAllClients('get');
-    this.recovery.waitUntil(() => waiting.size === 0);
+    this.recovery.waitFor('a read by every client', () => waiting.size === 0);
     return this.judgeClients(waiting, 'linearizable read answered');
   }
 
@@ -152,7 +175,8 @@ export class LivenessJudge {
     // A membership change that was still in flight may remove a member in the meantime.
     const owed = (): UnservedRequest[] =>
       [...unserved].filter(({ member }) => this.recovery.servingMembers().includes(member));
-    this.recovery.waitUntil(() => owed().length === 0, this.recovery.limitUs + this.watchBacklogUs());
+    const limitUs = this.recovery.limitUs + this.watchBacklogUs();
+    this.recovery.waitFor('every member to serve requests', () => owed().length === 0, limitUs);
     const [first] = owed();
     if (first === undefined || !this.recovery.canHaveLeader()) return undefined;
     const text = unservedText(owed(), this.recovery.limitUs);
@@ -169,14 +193,21 @@ export class LivenessJudge {
     if (!this.recovery.areAllRequired()) {
       // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
       if (balancer === 'pick-first') return undefined;
-      if (balancer !== 'round-robin')
-        this.recovery.waitUntil(() => waiting.size === 0, RANDOM_BALANCER_LIMIT_FACTOR * this.recovery.limitUs);
+      if (balancer !== 'round-robin' && waiting.size > 0) this.awaitLuckyPicks(waiting);
     }
     const [unserved] = waiting;
     if (unserved === undefined) return undefined;
     const name = `client${unserved + 1}`;
     const text = `${name} has had no ${awaited} in ${this.recovery.limitUs / 1e6} s, though there is a quorum`;
     return { property: 'Every Client Gets Through', atUs, member: name, text };
+  }
+
+  /** Extends the wait for clients whose balancer may pick members outside the cluster. */
+  private awaitLuckyPicks(waiting: ReadonlySet<number>): void {
+    const { recovery, retriesStartedUs: sinceUs } = this;
+    const extraUs = RANDOM_BALANCER_LIMIT_FACTOR * recovery.limitUs;
+    if (recovery.waitUntil(() => waiting.size === 0, extraUs))
+      recovery.recordWait('a response to every client', { sinceUs, limitUs: recovery.limitUs + extraUs });
   }
 
   /** Judges the result of `serveEveryClient`: the writes, the end of a joint configuration, and the watches. */

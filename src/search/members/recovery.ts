@@ -12,6 +12,7 @@ import type { MemberId } from '../../model/raft/types.js';
 import type { Cluster } from '../../run/cluster.js';
 import { exitsIfItCampaigns, someoneCanWin } from '../electable.js';
 import type { Narrative } from '../narrative.js';
+import type { Wait } from '../slow-recovery.js';
 import type { CheckClients } from './clients.js';
 import type { FaultSteps } from './fault-steps.js';
 import type { HistoryJudge } from './history-judge.js';
@@ -35,27 +36,46 @@ export interface RunParts {
 }
 
 export class Recovery {
-  /** How long the cluster may take to recover once its faults have ended. */
+  /** How long the cluster may take to recover once its faults have ended, before `limitFactor` is applied. */
   readonly limitUs: number;
+  /** Multiplies the limit of every wait. It is 1, except in the repetition of a run that has missed a limit. */
+  readonly limitFactor: number;
+  /** The waits that have ended in success. */
+  readonly waits: Wait[] = [];
   private readonly maxEvents: number;
   private readonly parts: RunParts;
   /** True if a user's plug-in defines its own quorums, so that a majority may not be enough. */
   private readonly needsAllVoters: boolean;
 
-  constructor(parts: RunParts, needsAllVoters: boolean) {
+  constructor(parts: RunParts, needsAllVoters: boolean, limitFactor: number) {
     this.parts = parts;
     this.needsAllVoters = needsAllVoters;
+    this.limitFactor = limitFactor;
     const { tickMs, electionTicks } = parts.schedule.settings;
     this.limitUs = Math.max(MIN_LIMIT_US, LIMIT_IN_ELECTION_TIMEOUTS * electionTicks * tickMs * 1000);
     // Heartbeats and retries go on for as long as the checker waits.
-    this.maxEvents = Math.round((MAX_EVENTS * this.limitUs) / MIN_LIMIT_US);
+    this.maxEvents = Math.round((MAX_EVENTS * limitFactor * this.limitUs) / MIN_LIMIT_US);
   }
 
-  /** Simulates until `done` holds, or the limit has passed. */
-  waitUntil(done: () => boolean, limitUs = this.limitUs): void {
+  /** Like `waitUntil`, but records the wait if it succeeds. @param awaited what `done` tests, in words */
+  waitFor(awaited: string, done: () => boolean, limitUs = this.limitUs): boolean {
+    const sinceUs = this.parts.cluster.simulator.nowUs;
+    const isDone = this.waitUntil(done, limitUs);
+    if (isDone) this.recordWait(awaited, { sinceUs, limitUs });
+    return isDone;
+  }
+
+  /** Records a wait that has just ended in success. */
+  recordWait(awaited: string, { sinceUs, limitUs }: { readonly sinceUs: number; readonly limitUs: number }): void {
+    this.waits.push({ awaited, waitedUs: this.parts.cluster.simulator.nowUs - sinceUs, limitUs });
+  }
+
+  /** Simulates until `done` holds, or the limit has passed. @returns whether `done` holds */
+  waitUntil(done: () => boolean, limitUs = this.limitUs): boolean {
     const { simulator, members } = this.parts.cluster;
-    const untilUs = simulator.nowUs + limitUs;
-    while (simulator.nowUs < untilUs && !done()) {
+    const untilUs = simulator.nowUs + this.limitFactor * limitUs;
+    while (!done()) {
+      if (simulator.nowUs >= untilUs) return false;
       const stopped = members.filter((member) => !member.up && !this.parts.faults.hasLastingFault(member));
       if (stopped.length > 0) {
         const needed = this.neededMembers();
@@ -64,6 +84,7 @@ export class Recovery {
       if (this.parts.history.log.state.alarms.length > 0) this.parts.cluster.leader?.maintenance?.disarm(() => {});
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
     }
+    return true;
   }
 
   /** The members that the operator keeps running: the required ones, and removed ones whose votes are still needed. */

@@ -17,7 +17,7 @@ import { LEVEL_NAMES } from '../../search/levels.js';
 import type { SearchResult, Shrunk } from '../../search/search.js';
 import { type ClusterCheckOptions, planOf, refuseEmptyPass } from './check-cluster.js';
 import { searchInThreads } from './check-in-worker.js';
-import { killTable, killText, type MutantVerdict } from './check-text.js';
+import { killTable, killText, type MutantVerdict, slowText } from './check-text.js';
 import { type CounterexamplePaths, counterexampleText, writeCounterexample } from './counterexample-files.js';
 import { mutantReport, violationReport } from './report.js';
 import { type SearchSpace, searchSpace } from './search-space.js';
@@ -55,7 +55,10 @@ export async function checkMutants(session: Session, which: string, options: Clu
       name: verdict.name,
       counterexample: stored?.counterexample,
     }));
-    await report.write(only === undefined ? mutantReport(found) : violationReport(only.counterexample, only.replayed));
+    const notes = results.flatMap(({ verdict }) => slowNotes(verdict));
+    await report.write(
+      only === undefined ? mutantReport(found, notes) : violationReport(only.counterexample, only.replayed),
+    );
     if (report.isPrinted) return;
   }
 
@@ -103,6 +106,7 @@ async function* searchEach(
     const verdict = verdictOf(mutant, explored, (Date.now() - startedMs) / 1000);
     const finding = found && `${found.violation.property} in run ${runs} of the ${LEVEL_NAMES[found.level]}`;
     if (chosen.length > 1) printStderr(`${name}: ${finding ?? 'nothing found'}`);
+    for (const note of slowNotes(verdict)) printStderr(note);
 
     const stored = shrunk && {
       ...shrunk,
@@ -113,9 +117,13 @@ async function* searchEach(
   }
 }
 
+function slowNotes(verdict: MutantVerdict): string[] {
+  return slowText(verdict).map((text) => `${verdict.name}: ${text}`);
+}
+
 function verdictOf(
   { name, source, property, equivalent = false }: Mutant,
-  { found, shrunk, runs }: SearchResult,
+  { found, shrunk, runs, slowRecoveries }: SearchResult,
   seconds: number,
 ): MutantVerdict {
   return {
@@ -129,5 +137,6 @@ function verdictOf(
     runs,
     seconds,
     events: shrunk?.counterexample.steps.length ?? 0,
+    ...(slowRecoveries && { slowRecoveries }),
   };
 }

@@ -25,6 +25,7 @@ import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-ou
 import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
 import type { CheckSettings } from '../../search/members/schedule.js';
 import { counterexampleOf } from '../../search/search.js';
+import { type SlowRecoveries, slowestWait, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
 import {
   balancerShape,
@@ -66,6 +67,8 @@ export interface SafetyReport extends Pick<Exploration, 'levels'> {
   readonly neverJudged: readonly string[];
   /** The properties that `waive` has turned off. */
   readonly waived: readonly string[];
+  /** The runs that recovered only after the first limit of liveness. Absent if there were none. */
+  readonly slowRecoveries?: SlowRecoveries;
 }
 
 /** A violation with the schedule that leads to it. Stored as JSON, `counterexample` is a file for `etcdsim replay`. */
@@ -79,7 +82,7 @@ export class CounterexampleError extends ViolationError {
 }
 
 /**
- * Searches for a violation as `etcdsim check` does, in the calling thread.
+ * Searches for a violation as `etcdsim check` does, in the calling thread. A slow recovery causes a process warning.
  *
  * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options, and if nothing ran or an invariant never did
  */
@@ -130,11 +133,16 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   const reason = whyNoPass(explored, constraints, described);
   if (reason !== undefined) throw new TypeError(reason);
   const { neverJudged } = claimsOf(explored, described, waived);
-  return { levels: explored.levels, neverJudged, waived, leftOut: omissions(explored, constraints, described) };
+  const { levels, slowRecoveries } = explored;
+  // Most tests only await the search, and never read its report.
+  if (slowRecoveries !== undefined) warnOnce(slowSearchText(slowRecoveries));
+  const leftOut = omissions(explored, constraints, described);
+  return { levels, neverJudged, waived, leftOut, ...(slowRecoveries && { slowRecoveries }) };
 }
 
 /**
- * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`.
+ * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`. A slow recovery causes a process warning.
+ * The function returns nothing, since fast-check takes a returned object for a failure.
  *
  * @throws CounterexampleError; PlugInError; TypeError if it gets no schedule, or if the schedule's level cannot run the variant
  */
@@ -159,10 +167,14 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   const [problem] = balancerShape(knownSettings(settings, { functionName: 'checkSchedule', level }), 'settings');
   if (problem !== undefined) throw new TypeError(problem);
   const withVariant = { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule;
-  const { violation, needsClock } = runAtItsLevel(withVariant, { plugIns, waived });
+  const { violation, needsClock, waits } = runAtItsLevel(withVariant, { plugIns, waived });
   const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
   if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
-  if (violation === undefined) return;
+  if (violation === undefined) {
+    const slowWait = slowestWait(waits);
+    if (slowWait !== undefined) warnOnce(slowRunText(slowWait));
+    return;
+  }
 
   // fast-check prints the steps itself, so the message has only the violation.
   const replayed = replaySchedule(withVariant, { plugIns, waived });

@@ -57,6 +57,7 @@ export function noViolationReport({ explored, properties, notes }: Pass, subject
 /** The report of `--mutant`: which built-in bugs the search has found. Each links to a run up to its violation. */
 export function mutantReport(
   found: readonly { readonly name: string; readonly counterexample: Counterexample | undefined }[],
+  notes: readonly string[],
 ): ReportOfCommand {
   const content = new RunList();
   const count = found.filter(({ counterexample }) => counterexample !== undefined).length;
@@ -77,7 +78,7 @@ export function mutantReport(
         answer,
         reason: '',
         table: { head: ['bug', 'violates'], rows },
-        notes: [],
+        notes: notes.map((note) => `${note}.`),
       },
     ],
     content,

@@ -1,0 +1,59 @@
+/*
+ * Keeps track of the runs of `etcdsim check` that pass, but recover slowly, so that a pass can say so.
+ *
+ * Once the faults have ended, the checker *waits* for several things, such as a leader or a write, and each wait has a *limit*.
+ * A run that violates liveness by missing a limit is repeated with longer limits (members/run.ts). A cluster that fails again is
+ * *stuck*. A run that passes, although one of its waits exceeded the first limit, has a *slow recovery*.
+ *
+ * Example: a variant campaigns only after 90 s without a leader. The run misses the limit of 30 s, and its repetition passes.
+ */
+
+import { clockText } from '../words/duration.js';
+import { countedInDigits } from '../words/number.js';
+
+/** The limits of a repetition are this many times as long as the first limits. */
+export const LONGER_LIMIT_FACTOR = 4;
+
+/** A wait that has ended in success. */
+export interface Wait {
+  /** What the checker waited for, in words, such as `a write by every client`. */
+  readonly awaited: string;
+  readonly waitedUs: number;
+  /** The first limit, also if the wait was part of a repetition. */
+  readonly limitUs: number;
+}
+
+/** The runs of a search that recovered only after the first limit. */
+export interface SlowRecoveries {
+  readonly runs: number;
+  /** The longest wait that exceeded its limit. `run` is its number among the runs of complete members, from 1. */
+  readonly longest: Wait & { readonly run: number };
+}
+
+/** The longest of a run's waits that exceeded their limit; undefined if the run recovered in time. */
+export function slowestWait(waits: readonly Wait[] = []): Wait | undefined {
+  const late = waits.filter(({ waitedUs, limitUs }) => waitedUs > limitUs);
+  return late.sort((a, b) => b.waitedUs - a.waitedUs)[0];
+}
+
+/** Adds up two parts of a search. Of two equally long waits, the earlier one is kept. */
+export function addSlowRecoveries(earlier: SlowRecoveries | undefined, later: SlowRecoveries): SlowRecoveries {
+  if (earlier === undefined) return later;
+  const longest = later.longest.waitedUs > earlier.longest.waitedUs ? later.longest : earlier.longest;
+  return { runs: earlier.runs + later.runs, longest };
+}
+
+/** The note about the slow recoveries of a search. */
+export function slowSearchText({ runs, longest }: SlowRecoveries): string {
+  const count = countedInDigits(runs, 'run');
+  return `slow recovery: ${count} recovered only after the first limit; in run ${longest.run}, ${waitText(longest)}`;
+}
+
+/** The note about a single run with a slow recovery. */
+export function slowRunText(wait: Wait): string {
+  return `slow recovery: the run recovered only after the first limit; ${waitText(wait)}`;
+}
+
+function waitText({ awaited, waitedUs, limitUs }: Wait): string {
+  return `the longest wait was ${clockText(waitedUs)}, for ${awaited} (limit: ${clockText(limitUs)})`;
+}
