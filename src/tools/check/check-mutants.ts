@@ -18,7 +18,12 @@ import type { SearchResult, Shrunk } from '../../search/search.js';
 import { type ClusterCheckOptions, planOf, refuseEmptyPass } from './check-cluster.js';
 import { searchInThreads } from './check-in-worker.js';
 import { killTable, killText, type MutantVerdict, slowText } from './check-text.js';
-import { type CounterexamplePaths, counterexampleText, writeCounterexample } from './counterexample-files.js';
+import {
+  type CounterexamplePaths,
+  counterexampleText,
+  printingIfUnsaved,
+  writeCounterexample,
+} from './counterexample-files.js';
 import { mutantReport, violationReport } from './report.js';
 import { type SearchSpace, searchSpace } from './search-space.js';
 
@@ -56,9 +61,10 @@ export async function checkMutants(session: Session, which: string, options: Clu
       counterexample: stored?.counterexample,
     }));
     const notes = results.flatMap(({ verdict }) => slowNotes(verdict));
-    await report.write(
+    const writing = report.write(
       only === undefined ? mutantReport(found, notes) : violationReport(only.counterexample, only.replayed),
     );
+    await printingIfUnsaved(writing, only?.counterexample);
     if (report.isPrinted) return;
   }
 
@@ -110,7 +116,10 @@ async function* searchEach(
 
     const stored = shrunk && {
       ...shrunk,
-      paths: await writeCounterexample({ folder: out, name }, shrunk.counterexample, shrunk.replayed),
+      paths: await printingIfUnsaved(
+        writeCounterexample({ folder: out, name }, shrunk.counterexample, shrunk.replayed),
+        shrunk.counterexample,
+      ),
     };
     yield { verdict, stored };
     if (signal.aborted) return;

@@ -1,6 +1,7 @@
 /* Stores and prints a *counterexample*: the shrunk steps with which `etcdsim check` has violated a property. */
 
 import { replaceResults } from '../../cli/out-folder/replace-results.js';
+import { printStderr } from '../../cli/output.js';
 import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
 import { counterexampleLines } from '../../search/counterexample.js';
 import { shellWord } from '../../words/shell.js';
@@ -36,6 +37,26 @@ export async function writeCounterexample(
   };
   await replaceResults(folder, files, { owner: 'check', accumulates: true, inputs });
   return { path: `${folder}/${name}.json`, diagram: `${folder}/${name}.svg` };
+}
+
+/**
+ * Waits for a file about a violation to be written. Commands print a violation only after that, since the text names the files.
+ * So if writing fails, as in a read-only folder, the violation is printed here, before the error.
+ *
+ * @param counterexample undefined if the file, such as a report, shows no violation
+ * @param heading the lines to print above the violation
+ */
+export async function printingIfUnsaved<Result>(
+  writing: Promise<Result>,
+  counterexample: Counterexample | undefined,
+  heading: readonly string[] = [],
+): Promise<Result> {
+  try {
+    return await writing;
+  } catch (error) {
+    if (counterexample !== undefined) printStderr([...heading, ...counterexampleLines(counterexample)].join('\n'));
+    throw error;
+  }
 }
 
 /** The plug-ins that the stored file does not name, so that the command to replay it has to. */
