@@ -46,7 +46,7 @@ export function addSlowRecoveries(earlier: SlowRecoveries | undefined, later: Sl
 /** The note about the slow recoveries of a search. */
 export function slowSearchText({ runs, longest }: SlowRecoveries): string {
   const count = countedInDigits(runs, 'run');
-  return `slow recovery: ${count} recovered only after the first limit; in run ${longest.run}, ${waitText(longest)}`;
+  return `slow recovery: ${count} recovered only after the first limit; ${waitText(longest)}, in run ${longest.run}`;
 }
 
 /** The note about a single run with a slow recovery. */
@@ -55,5 +55,5 @@ export function slowRunText(wait: Wait): string {
 }
 
 function waitText({ awaited, waitedUs, limitUs }: Wait): string {
-  return `the longest wait was ${clockText(waitedUs)}, for ${awaited} (limit: ${clockText(limitUs)})`;
+  return `the longest wait was ${clockText(waitedUs)} (limit: ${clockText(limitUs)}), for ${awaited}`;
 }
