@@ -1,0 +1,186 @@
+/*
+ * A cluster that is slow passes with a note, and one that is stuck fails. Most tests use a counterexample that etcdsim 1.10.0
+ * stored: the leader crashes at 1 s, the faults end at 2 s, and a variant then waits before it campaigns.
+ */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { Invariant } from '../../src/checking/index.js';
+import { PlugInUse, recognise } from '../../src/host/plug-ins/index.js';
+import { checkSafety, checkSchedule, type Variant, variant } from '../../src/index.js';
+import { type ReplayedRun, replaySchedule } from '../../src/search/counterexample.js';
+import { runSchedule } from '../../src/search/members/run.js';
+import type { Schedule } from '../../src/search/members/schedule.js';
+import { addSlowRecoveries, type SlowRecoveries, slowestWait } from '../../src/search/slow-recovery.js';
+import { emptyFolder, typed } from '../cli/invoke.js';
+import { spawnSync } from '../processes.js';
+
+const readJson = (file: string) => JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'));
+const STORED: { readonly schedule: Schedule; readonly violation: object } = readJson('slow-variant-1.10.0.json');
+
+/** After the first election, a member campaigns only once it has not heard from a leader for `seconds()`. */
+const waiting = (seconds: () => number): Variant =>
+  variant({
+    name: 'w',
+    summary: 'waits before it campaigns',
+    decisions: {
+      mayCampaign: ({ term, clockUs, leaderHeardUs }, { etcd }) =>
+        etcd && (term < 2 || clockUs - leaderHeardUs > seconds() * 1e6),
+    },
+  });
+
+function replayWith(...plugIns: readonly (Variant | Invariant)[]): ReplayedRun {
+  const recognised = plugIns.map((each) => recognise('test', each));
+  return replaySchedule(STORED.schedule, { plugIns: () => new PlugInUse(recognised) });
+}
+
+describe('a cluster without a leader', () => {
+  test('for 10 s passes without a slow recovery', () => {
+    expect(replayWith(waiting(() => 10))).toMatchObject({ violation: undefined, slowWait: undefined });
+  });
+
+  // At 45 s and 130 s, the leader appears only while the clients already try their writes.
+  test.each([45, 90, 130])('for %i s passes with a slow recovery of that length', (seconds) => {
+    const { violation, slowWait } = replayWith(waiting(() => seconds));
+    expect(violation).toBeUndefined();
+    expect(slowWait?.limitUs).toBe(30e6);
+    expect(Math.abs(slowWait!.waitedUs / 1e6 - seconds)).toBeLessThan(3);
+  });
+
+  test.each([250, Number.POSITIVE_INFINITY])('for %d s fails at the same time as in 1.10.0', (seconds) => {
+    const { violation, slowWait, diagnoses } = replayWith(waiting(() => seconds));
+    expect(violation).toEqual(STORED.violation);
+    expect(slowWait).toBeUndefined();
+    expect(diagnoses).toEqual([]);
+  });
+
+  test('fails if the repetition violates safety, and the diagnosis names that property', () => {
+    const oneTerm: Invariant = {
+      property: 'One Term',
+      meaning: 'there is no second election',
+      start: () => ({
+        after: (event) => (event.kind === 'became-leader' && event.term > 2 ? 'a new term' : undefined),
+      }),
+    };
+    const { violation, diagnoses } = replayWith(
+      waiting(() => 90),
+      oneTerm,
+    );
+    expect(violation).toEqual(STORED.violation);
+    expect(diagnoses).toEqual([expect.stringMatching(/^with longer limits, the run violates One Term at 9\d{4}/)]);
+  });
+
+  test('fails if the repetition passes only because a plug-in has kept state from the first run', () => {
+    let runs = 0;
+    const countsRuns: Invariant = {
+      property: 'Counts Runs',
+      meaning: 'always holds',
+      start: () => {
+        runs++;
+        return { after: () => undefined };
+      },
+    };
+    const stuckOnce = waiting(() => (runs === 1 ? Number.POSITIVE_INFINITY : 0));
+    expect(replayWith(stuckOnce, countsRuns).violation).toEqual(STORED.violation);
+    expect(runs).toBe(2);
+  });
+});
+
+describe('unchanged etcd on long links', () => {
+  test('has a slow recovery after a power cut of both followers', () => {
+    const { waits, coverage } = runSchedule(readJson('found/distant-followers-lose-power.json'));
+    expect(slowestWait(waits)?.awaited).toBe('a read by every client');
+    expect(coverage.counts.recoveries).toBe(1);
+  });
+
+  test("recovers within the first limit although the checker's lease grants time out", () => {
+    const { violation, waits } = runSchedule(readJson('found/repeated-grants-overload-a-distant-follower.json'));
+    expect(violation).toBeUndefined();
+    expect(slowestWait(waits)).toBeUndefined();
+  });
+
+  test('needs at most half of the longer limit in a sample of risky schedules', { tags: 'long' }, () => {
+    const args = ['scripts/liveness-margin.mjs', '--seed', 'sample', '--schedules', '15'];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+    expect(status, stderr).toBe(0);
+    const fractions = [...stdout.matchAll(/ ms \| 15 \| 0 \| \d+ \| ([\d.]+) \|/g)].map(([, text]) => Number(text));
+    expect(fractions).toHaveLength(4);
+    // A sample without any long wait would not be risky.
+    expect(Math.max(...fractions)).toBeGreaterThan(0.1);
+    expect(Math.max(...fractions)).toBeLessThanOrEqual(0.5);
+  });
+});
+
+test('the slow recoveries of two batches add up to all runs and the longest wait', () => {
+  const slow = (run: number, waitedUs: number): SlowRecoveries => ({
+    runs: 2,
+    longest: { run, waitedUs, limitUs: 1, awaited: 'a leader' },
+  });
+  expect(addSlowRecoveries(slow(1, 50), slow(9, 70))).toEqual({ ...slow(9, 70), runs: 4 });
+  expect(addSlowRecoveries(slow(1, 70), slow(9, 70))).toEqual({ ...slow(1, 70), runs: 4 });
+});
+
+describe('the library', () => {
+  afterEach(() => vi.restoreAllMocks());
+  const spyOnWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
+
+  test('warns of a slow recovery in checkSchedule, which still returns nothing', () => {
+    const warnings = spyOnWarnings();
+    checkSchedule(STORED.schedule, { variant: waiting(() => 10) });
+    expect(warnings).toEqual([]);
+    expect(checkSchedule(STORED.schedule, { variant: waiting(() => 90) })).toBeUndefined();
+    expect(warnings.map(([text]) => text)).toEqual([expect.stringMatching(/^slow recovery: .* was 89 s/)]);
+  });
+
+  test('warns of slow recoveries in checkSafety, and reports them only if there are any', {
+    tags: 'long',
+  }, async () => {
+    const warnings = spyOnWarnings();
+    expect(await checkSafety({ runs: 4, coreRuns: 0 })).not.toHaveProperty('slowRecoveries');
+    expect(warnings).toEqual([]);
+    const { slowRecoveries } = await checkSafety({ variant: waiting(() => 90), runs: 4, coreRuns: 0 });
+    expect(slowRecoveries?.longest.waitedUs).toBeGreaterThan(80e6);
+    expect(warnings.map(([text]) => text)).toEqual([expect.stringContaining(`: ${slowRecoveries?.runs} run`)]);
+  });
+});
+
+describe('the command line', { tags: 'long' }, () => {
+  const unwrapped = (text: string): string => text.replace(/\s+/g, ' ');
+  const SEARCH_NOTE = /slow recovery: \d+ runs? recovered only after the first limit; the longest wait was \d+/i;
+
+  function folderWithVariant(): string {
+    const folder = emptyFolder();
+    const mayCampaign = '(m, { etcd }) => etcd && (m.term < 2 || m.clockUs - m.leaderHeardUs > 90e6)';
+    const code = `export default { name: 'w', summary: 'waits', decisions: { mayCampaign: ${mayCampaign} } };`;
+    writeFileSync(join(folder, 'slow.mjs'), code);
+    writeFileSync(join(folder, 'stored.json'), JSON.stringify(STORED));
+    return folder;
+  }
+
+  test.each(['', '--details', '--report -'])('check %s names the slow recoveries of a pass', async (option) => {
+    const check = `etcdsim check --variant ./slow.mjs --runs 4 --core-runs 0 --seed 1 --jobs 1 ${option}`;
+    const { exitCode, stdout } = await typed(check, folderWithVariant());
+    expect(exitCode).toBe(0);
+    expect(SEARCH_NOTE.test(unwrapped(stdout))).toBe(true);
+  });
+
+  test('check --format json has slowRecoveries only if there are any', async () => {
+    const check = 'etcdsim check --runs 8 --core-runs 0 --seed 1 --jobs 1 --format json';
+    const resultOf = async (command: string) => JSON.parse((await typed(command, folderWithVariant())).stdout);
+    expect(await resultOf(check)).not.toHaveProperty('slowRecoveries');
+    const { slowRecoveries } = await resultOf(`${check} --variant ./slow.mjs`);
+    expect(slowRecoveries).toMatchObject({ longest: { limitUs: 30e6 } });
+    expect(slowRecoveries.runs).toBeGreaterThan(1);
+  });
+
+  test('replay names the slow recovery of a stored counterexample, also with --fixed', async () => {
+    const replay = 'etcdsim replay stored.json --variant ./slow.mjs';
+    const plain = await typed(replay, folderWithVariant());
+    expect(plain.stderr).toContain('not the same as recorded: a slow recovery is not a violation');
+    for (const { stdout, stderr } of [plain, await typed(`${replay} --fixed`, folderWithVariant())]) {
+      expect(stdout).toBe('no violation\n');
+      expect(unwrapped(stderr)).toContain('the longest wait was 89 s (limit: 30 s)');
+    }
+  });
+});
