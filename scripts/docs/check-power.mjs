@@ -29,13 +29,21 @@ export function checkPowerTable() {
   const equivalents = mutants.filter(({ equivalent }) => equivalent).length;
   const table = `${markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows)}
 
-${measuredWith(versionOf('seeded-bugs'), versionOf('check-power'))}
+${measuredWith(versionOf('seeded-bugs'), JSON.parse(read('results/check-power/manifest.json')))}
 \`etcdsim list mutants\` also has ${equivalents} equivalent changes, which must never be reported.`;
   return missed.size === 0 ? table : `${table}\n\nMissed with some seed: ${[...missed].join(', ')}.`;
 }
 
-function measuredWith(mutantsVersion, changesVersion) {
-  return mutantsVersion === changesVersion
-    ? `All rows were measured with etcdsim ${mutantsVersion}.`
-    : `The built-in mutants were measured with etcdsim ${mutantsVersion}, and the mechanical changes with ${changesVersion}.`;
+/** Says which versions the table stands for. `repeated` is a later check of only the found changes. */
+export function measuredWith(mutantsVersion, { version, repeated }) {
+  const measured =
+    mutantsVersion === version
+      ? `All rows were measured with etcdsim ${version}.`
+      : `The built-in mutants were measured with etcdsim ${mutantsVersion}. The rows of the mechanical changes are from their last full measurement, with ${version}.`;
+  if (repeated === undefined) return measured;
+  const gone =
+    repeated.gone === 0
+      ? ''
+      : ` The other ${repeated.gone} can no longer be made, since their source lines have changed.`;
+  return `${measured}\nWith ${repeated.version}, only the found changes were repeated, and ${repeated.found} were found again.${gone}`;
 }

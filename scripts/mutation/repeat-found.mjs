@@ -1,0 +1,23 @@
+// Checks that the search of `etcdsim check` still finds the mechanical changes that it found in the last full measurement.
+//
+// The *journal* has one row for each change of that measurement. A change is *lost* if the journal lists it as found, but its search
+// now ends in any other way. A change is *gone* if its line of the model has been edited since, so that it cannot be made any more.
+
+/**
+ * @param {{ id: string, result: string }[]} rows the rows of the journal to repeat
+ * @param changes every change that can be made to the present source
+ * @param search makes a change, runs a default search, and resolves to an object with its `result`
+ * @returns the ids of the changes, by outcome
+ */
+export async function repeatFound(rows, { changes, search, print }) {
+  const ids = rows.filter(({ result }) => result === 'found').map(({ id }) => id);
+  const outcomes = { found: [], lost: [], gone: [] };
+  for (const [i, id] of ids.entries()) {
+    const change = changes.find((each) => each.id === id);
+    const { result } = change === undefined ? { result: 'gone' } : await search(change);
+    print(`${i + 1}/${ids.length} ${id} ${result}`);
+    // A crash is no find, since a broken build makes every search crash.
+    outcomes[result === 'found' || result === 'gone' ? result : 'lost'].push(id);
+  }
+  return outcomes;
+}

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+// @ts-expect-error: a script without types
+import { measuredWith } from '../../scripts/docs/check-power.mjs';
+// @ts-expect-error: a script without types
+import { repeatFound } from '../../scripts/mutation/repeat-found.mjs';
+
+test('only found changes are repeated, and one that now survives or crashes is lost', async () => {
+  const cases = [
+    { id: 'kept', before: 'found', now: 'found' },
+    { id: 'survives', before: 'found', now: 'survived' },
+    { id: 'crashes', before: 'found', now: 'crashed' },
+    { id: 'edited', before: 'found' },
+    { id: 'harmless', before: 'survived', now: 'survived' },
+    { id: 'broken', before: 'crashed', now: 'crashed' },
+  ];
+  const rows = cases.map(({ id, before }) => ({ id, result: before }));
+  const changes = cases.filter(({ now }) => now !== undefined);
+  const search = async ({ now }: { readonly now: string }) => ({ result: now });
+  expect(await repeatFound(rows, { changes, search, print: () => {} })).toEqual({
+    found: ['kept'],
+    lost: ['survives', 'crashes'],
+    gone: ['edited'],
+  });
+});
+
+test('the table keeps the version of its last full measurement, and says what a later version has repeated', () => {
+  const repeated = { version: '2.1.0', found: 94, gone: 2 };
+  expect(measuredWith('2.1.0', { version: '2.0.0', repeated })).toMatch(
+    /last full measurement, with 2\.0\.0\.\nWith 2\.1\.0, only the found changes .* 94 .* 2 can no longer/,
+  );
+  expect(measuredWith('2.0.0', { version: '2.0.0' })).not.toContain('repeated');
+});
