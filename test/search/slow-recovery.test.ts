@@ -149,6 +149,17 @@ describe('the command line', { tags: 'long' }, () => {
   const unwrapped = (text: string): string => text.replace(/\s+/g, ' ');
   const SEARCH_NOTE = /slow recovery: \d+ runs? recovered only after the first limit; the longest wait was \d+/i;
 
+  const LATE_BALANCER = `export default {
+    name: 'late',
+    summary: 'drops all calls for 50 s',
+    remember: () => ({}),
+    newPicker(ready, env, _shared, memory) {
+      memory.untilUs ??= env.nowUs + 50e6;
+      const drop = { kind: 'drop', error: { kind: 'error', code: 'Unavailable', text: 'not yet' } };
+      return { pick: () => (env.nowUs < memory.untilUs ? drop : { kind: 'complete', subconnection: ready[0] }) };
+    },
+  };`;
+
   function folderWithVariant(): string {
     const folder = emptyFolder();
     const mayCampaign = '(m, { etcd }) => etcd && (m.term < 2 || m.clockUs - m.leaderHeardUs > 90e6)';
@@ -172,6 +183,18 @@ describe('the command line', { tags: 'long' }, () => {
     const { slowRecoveries } = await resultOf(`${check} --variant ./slow.mjs`);
     expect(slowRecoveries).toMatchObject({ longest: { limitUs: 30e6 } });
     expect(slowRecoveries.runs).toBeGreaterThan(1);
+  });
+
+  test('check --mutant names the slow recoveries on stderr, in JSON and in the report', async () => {
+    // A mutant cannot be combined with a variant, so a balancer delays the clients instead.
+    const folder = emptyFolder();
+    writeFileSync(join(folder, 'late.mjs'), LATE_BALANCER);
+    const options = '--set balancer=./late.mjs --runs 2 --core-runs 0 --jobs 1 --format json --report report.html';
+    const { exitCode, stdout, stderr } = await typed(`etcdsim check --mutant commit-checked-twice ${options}`, folder);
+    expect(exitCode).toBe(0);
+    expect(unwrapped(stderr)).toMatch(SEARCH_NOTE);
+    expect(JSON.parse(stdout)).toMatchObject([{ killed: false, slowRecoveries: { longest: { limitUs: 30e6 } } }]);
+    expect(SEARCH_NOTE.test(readFileSync(join(folder, 'report.html'), 'utf8'))).toBe(true);
   });
 
   test('replay names the slow recovery of a stored counterexample, also with --fixed', async () => {
