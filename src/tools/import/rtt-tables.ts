@@ -172,7 +172,7 @@ export function tableAccount(table: RttTable, cluster: Cluster): string {
   const { names, pairs } = matchToMembers(table, cluster);
   const units = table.units.map(({ unit, isAssumed }) => (isAssumed ? `${unit} (assumed)` : unit));
   const values = `${counted(table.count, 'value')}${units.length === 0 ? '' : ` in ${listed(units)}`}`;
-  const parts = [`${values}, ${directionText(table, pairs)}`];
+  const parts = [`${values}, ${directionText(table, pairs)}`, ...table.choices];
   if (pairs.some(isSeries)) parts.push('the median of repeated rows');
 
   const otherNames = [...names.members].filter(([name, member]) => name.toLowerCase() !== member.name.toLowerCase());

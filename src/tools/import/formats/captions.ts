@@ -23,10 +23,16 @@ export interface Caption {
   readonly takesLoneUnit: boolean;
 }
 
+/** A warning about one line of a table. */
+export interface LineWarning {
+  readonly line: number;
+  readonly text: string;
+}
+
 /** What the captions say about a table's numbers; undefined where they say nothing that counts. */
 interface Stated<Value> {
   readonly value: Value | undefined;
-  readonly warnings: readonly { readonly line: number; readonly text: string }[];
+  readonly warnings: readonly LineWarning[];
 }
 
 /** If captions disagree, the one with the higher rank counts. */

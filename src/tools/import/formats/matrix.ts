@@ -37,7 +37,10 @@ export function readMatrix(rows: readonly Row[], written: Table): TableCells | u
     .filter(({ from, times }) => isName(from) && (names.some(isSame(from)) || times.some(isTime)));
   if (!all.some(({ times }) => times.some(isTime))) return undefined;
   checkNames(own, 1);
-  checkQuantity([...rows.slice(0, top).flatMap(({ cells }) => cells), corner]);
+  checkQuantity(
+    rows.slice(0, top).flatMap(({ cells }) => cells),
+    corner,
+  );
 
   // A name that already had a row of times begins another matrix with the same columns, such as one of jitter.
   const firstRows = new Map<string, MatrixRow>();
@@ -60,10 +63,13 @@ export function readMatrix(rows: readonly Row[], written: Table): TableCells | u
   return {
     pairs: matrixCells(below, names),
     captions: [...captions, { kind: 'heading', text: corner, line: header.line, takesLoneUnit: true }],
-    repeatedLine,
+    choices: [],
+    warnings: repeatedLine === undefined ? [] : [{ line: repeatedLine, text: REPEATED_ROWS }],
     secondTable: second && { line: second.line, names: [...new Set(secondNames)] },
   };
 }
+
+const REPEATED_ROWS = 'the rows of the matrix repeat from here, with other values; the first rows count';
 
 interface MatrixRow {
   readonly row: Row;

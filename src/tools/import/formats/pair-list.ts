@@ -13,6 +13,7 @@ import {
   TableError,
 } from './table-rows.js';
 import type { Pair, TableCells } from './table-values.js';
+import { timeColumn } from './time-column.js';
 import { isMissing, isTime, namesShortUnit } from './times.js';
 
 /** Reads one pair per row. Any text splits at spaces, so with that separator all rows but one have to be pairs. */
@@ -37,15 +38,19 @@ export function readPairList(rows: readonly Row[], written: Table): TableCells |
   checkNames(rows, 2);
   const above = rows.slice(0, first);
   const heading = above.at(-1)?.cells ?? [];
-  const column = timeColumn(found, heading);
-  checkQuantity([...above.slice(0, -1).flatMap(({ cells }) => cells), heading[column] ?? heading[0] ?? '']);
-  checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column]!] })));
+  const { index: column, name, isDoubtful } = timeColumn(found, above.at(-1), isSpaceSeparated);
+  const titles = above.slice(0, -1).flatMap(({ cells }) => cells);
+  // Without a cell above the times, the row above them is a title.
+  if (heading[column] === undefined) titles.push(heading[0] ?? '');
+  checkQuantity(titles, heading[column] ?? '');
+  checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column] ?? ''] })));
   const pairs = rows.slice(first).flatMap((row): Pair[] => {
     const [from = '', to = ''] = row.cells;
     const time = row.cells[column];
     const { line } = row;
     const label = row.cells.slice(2).filter(isLabel).join();
-    if (isTime(time) && isName(from) && isName(to)) return from === to ? [] : [{ from, to, time, line, label }];
+    if (from === to && isName(from)) return [];
+    if (isTime(time) && isName(from) && isName(to)) return [{ from, to, time, line, label }];
     const isRemark = !isTime(time) && !(isName(from) && isName(to));
     if (isRemark || (isMissing(time) && !hasMember(row))) return [];
     if (isMissing(time)) return [{ from, to, time: undefined, line }];
@@ -59,7 +64,9 @@ export function readPairList(rows: readonly Row[], written: Table): TableCells |
   const captions = captionsOf(written, rows[first]!.line, used).flatMap((caption) =>
     caption.line === above.at(-1)?.line ? lastCaptions(caption, { heading, column, isSpaceSeparated }) : caption,
   );
-  return { pairs, captions };
+  const doubt = `the RTTs are read from ${name}, but another column has numbers too; give the right one the heading RTT`;
+  const warnings = isDoubtful ? [{ line: found[0]!.line, text: doubt }] : [];
+  return { pairs, captions, choices: name === undefined ? [] : [name], warnings };
 }
 
 /** A cell that tells the samples of a series apart: a timestamp, a weekday, or a numbered run. */
@@ -86,18 +93,4 @@ function lastCaptions(
     { ...whole, text: heading.slice(0, 2).join(', '), takesLoneUnit: false },
     { ...whole, kind: 'heading', text },
   ];
-}
-
-/** The column with the round trips, which may stand beside others, such as the shortest and the longest. */
-function timeColumn(found: readonly Row[], heading: readonly string[]): number {
-  const [first] = found;
-  const columns = first!.cells.flatMap((cell, i) => (i >= 2 && isTime(cell) ? [i] : []));
-  if (columns.length === 1) return columns[0]!;
-  const named = columns.filter((i) => /^(?:rtt|round.?trip|avg|average|mean|median)/i.test(heading[i] ?? ''));
-  if (named.length === 1) return named[0]!;
-  throw new TableError(
-    first!,
-    `expected one time for two members, found ${columns.map((i) => first!.cells[i]).join(' and ')}`,
-    'keep one column of times; a decimal comma needs quotes, or semicolons between the columns',
-  );
 }

@@ -5,7 +5,7 @@
 
 import { isErrorValue, type Row, type Table } from '../../../cli/table.js';
 import type { Caption } from './captions.js';
-import { isMissing, isTime, otherUnitIn } from './times.js';
+import { isMissing, isTime, namesDeviation, otherUnitIn } from './times.js';
 
 /** A name of a few words, such as `Washington DC` or `US East (Ohio)`. */
 export const PLACE = /^\p{L}[\p{L}\d.-]*(?:,? \(?[\p{L}\d.-]+\)?){0,4}$/u;
@@ -32,10 +32,12 @@ export class TableError extends Error {
 /** The table holds something other than times, such as bandwidths. */
 export class OtherUnitError extends Error {}
 
-/** @param above the titles, and then the heading @throws OtherUnitError if they say that the numbers are not times */
-export function checkQuantity(above: readonly string[]): void {
-  const other = otherUnitIn(above);
+/** @throws OtherUnitError if the titles, or the heading of the values, say that the numbers are not delays */
+export function checkQuantity(titles: readonly string[], heading: string): void {
+  const other = otherUnitIn([...titles, heading]);
   if (other !== undefined) throw new OtherUnitError(`a table whose heading, "${other}", does not name a unit of time`);
+  if (namesDeviation(heading))
+    throw new OtherUnitError(`a table whose heading, "${heading}", names a deviation, not an RTT`);
 }
 
 export const isName = (text = ''): boolean =>

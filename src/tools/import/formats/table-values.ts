@@ -6,7 +6,7 @@ import { durationText } from '../../../words/duration.js';
 import { listed } from '../../../words/list.js';
 import { countedInDigits } from '../../../words/number.js';
 import type { ParsedInput, RoundTrip, RttTable } from '../parsed-input.js';
-import { type Caption, directionStatedIn, unitStatedIn } from './captions.js';
+import { type Caption, directionStatedIn, type LineWarning, unitStatedIn } from './captions.js';
 import { timeUs, US_PER_UNIT, unitOfCell } from './times.js';
 
 /** One cell of a matrix, or one row of a list of pairs. */
@@ -19,16 +19,15 @@ export interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
 }
 
 /** A table whose layout is known. */
-export interface TableCells extends Pick<RttTable, 'secondTable'> {
+export interface TableCells extends Pick<RttTable, 'choices' | 'secondTable'> {
   readonly pairs: readonly Pair[];
   readonly captions: readonly Caption[];
-  /** The first line of a matrix that repeats a row with other values. Such rows are not among the pairs. */
-  readonly repeatedLine?: number | undefined;
+  readonly warnings: readonly LineWarning[];
 }
 
 /** The RTTs, how they were read, and a warning (a `gap`) about the pairs that have no time in either direction. */
 export function tableInputs(
-  { pairs, captions, repeatedLine, secondTable }: TableCells,
+  { pairs, captions, choices, secondTable, warnings: layoutWarnings }: TableCells,
   source: string,
 ): readonly ParsedInput[] {
   // A long series may have a comment above each round of measurements.
@@ -56,16 +55,12 @@ export function tableInputs(
     unit: each,
     isAssumed: hasBareNumbers && each === bareUnit && unit.value === undefined,
   }));
-  const warnings = [...(hasBareNumbers ? unit.warnings : []), ...direction.warnings].map(
+  const warnings = [...(hasBareNumbers ? unit.warnings : []), ...direction.warnings, ...layoutWarnings].map(
     ({ line, text }) => `${source}:${line}: ${text}`,
   );
   if (hasBareNumbers && unit.warnings.length === 0) warnings.push(...unlikelyUnitWarning(trips, bareUnit));
-  if (repeatedLine !== undefined)
-    warnings.push(
-      `${source}:${repeatedLine}: the rows of the matrix repeat from here, with other values; the first rows count`,
-    );
 
-  const reading = { count: trips.length, units, direction: direction.value, secondTable, warnings };
+  const reading = { count: trips.length, units, direction: direction.value, choices, secondTable, warnings };
   if (pairs.length === 0) return [];
   return [...trips, { kind: 'rtt-table', source, ...reading }, ...gapsIn(pairs, source)];
 }
