@@ -14,7 +14,7 @@ import {
 } from './table-rows.js';
 import type { Pair, TableCells } from './table-values.js';
 import { timeColumn } from './time-column.js';
-import { isMissing, isTime, namesShortUnit } from './times.js';
+import { isMissing, isRateUnit, isTime, namesShortUnit } from './times.js';
 
 /** Reads one pair per row. Any text splits at spaces, so with that separator all rows but one have to be pairs. */
 export function readPairList(rows: readonly Row[], written: Table): TableCells | undefined {
@@ -42,6 +42,9 @@ export function readPairList(rows: readonly Row[], written: Table): TableCells |
   const titles = above.slice(0, -1).flatMap(({ cells }) => cells);
   // Without a cell above the times, the row above them is a title.
   if (heading[column] === undefined) titles.push(heading[0] ?? '');
+  // The next column may hold the unit, as in `m1,m2,940,Mbit/s`.
+  const nextCell = found[0]!.cells[column + 1] ?? '';
+  if (isRateUnit(nextCell)) titles.unshift(nextCell);
   checkQuantity(titles, heading[column] ?? '');
   checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column] ?? ''] })));
   const pairs = rows.slice(first).flatMap((row): Pair[] => {
