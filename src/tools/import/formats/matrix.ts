@@ -3,7 +3,8 @@
  * them. The *corner* is the header's first cell, above the names of the rows.
  */
 
-import type { Row, Table } from '../../../cli/table.js';
+import type { Row } from '../../../cli/table.js';
+import { headerIndex, withCornerAndBlanks } from './aligned-matrix.js';
 import {
   captionsOf,
   checkDecimalSeparators,
@@ -15,27 +16,40 @@ import {
   PLACE,
   TableError,
   TIME_HINT,
+  type WrittenTable,
 } from './table-rows.js';
 import type { Pair, TableCells } from './table-values.js';
-import { isMissing, isTime } from './times.js';
+import { isMissing, isTime, isZero } from './times.js';
 
 /** @returns undefined if the rows are not a matrix */
-export function readMatrix(rows: readonly Row[], written: Table): TableCells | undefined {
+export function readMatrix(rows: readonly Row[], written: WrittenTable): TableCells | undefined {
+  const isSpaceSeparated = written.separator === ' ';
+
   // The header is the first row with a name that also begins a later row.
-  const top = rows.slice(0, MAX_HEADER_ROWS).findIndex(({ cells }, i) => {
-    const names = cells.slice(1).filter(isName);
+  const indentation = (line: number): number => written.lineText(line).search(/[^ ]|$/);
+  const firstWithName = rows.slice(0, MAX_HEADER_ROWS).findIndex(({ line, cells }, i) => {
+    const hasBlankCorner = isSpaceSeparated && indentation(line) > indentation(line + 1) && cells.every(isName);
+    const names = cells.slice(hasBlankCorner ? 0 : 1).filter(isName);
     return names.length > 0 && rows.slice(i + 1).some(({ cells: [name = ''] }) => names.some(isSame(name)));
   });
-  if (top < 0) return undefined;
+  if (firstWithName < 0) return undefined;
+  const top = isSpaceSeparated ? headerIndex(rows, firstWithName) : firstWithName;
+
+  // Find the rows of this matrix, and the names of its columns.
   const header = rows[top]!;
-  const [corner = '', ...names] = header.cells;
   const later = rows.slice(top + 1);
-  const second = secondHeaderIn(later, names);
+  const second = secondHeaderIn(later, header.cells.slice(1));
   const own = later.filter(({ line }) => second === undefined || line < second.line);
-  const all = own
-    .map((row) => ({ row, from: row.cells[0] ?? '', times: row.cells.slice(1) }))
-    .filter(({ from, times }) => isName(from) && (names.some(isSame(from)) || times.some(isTime)));
-  if (!all.some(({ times }) => times.some(isTime))) return undefined;
+  const mayBeMembers = header.cells.slice(isSpaceSeparated ? 0 : 1);
+  const used = own.filter(
+    ({ cells: [from = '', ...times] }) => isName(from) && (mayBeMembers.some(isSame(from)) || times.some(isTime)),
+  );
+  if (!used.some(({ cells }) => cells.slice(1).some(isTime))) return undefined;
+  const matrix = isSpaceSeparated
+    ? withCornerAndBlanks({ header, rows: used }, written.lineText)
+    : { header, rows: used };
+  const [corner = '', ...names] = matrix.header.cells;
+  const all = matrix.rows.map((row): MatrixRow => ({ row, from: row.cells[0]!, times: row.cells.slice(1) }));
   checkNames(own, 1);
   checkQuantity(
     rows.slice(0, top).flatMap(({ cells }) => cells),
@@ -57,7 +71,6 @@ export function readMatrix(rows: readonly Row[], written: Table): TableCells | u
   // The captions between this matrix and the end of another one are about the other matrix.
   const ownEnd = below.at(-1)!.row.line;
   const otherEnd = rows.findLast(({ cells }) => cells.slice(1).some(isTime))!.line;
-  const used = all.map(({ row }) => row);
   const captions = captionsOf(written, header.line, used).filter(({ line }) => line < ownEnd || line > otherEnd);
   const secondNames = later.slice(own.length).flatMap(({ cells }) => cells.filter(isName));
   return {
@@ -108,7 +121,7 @@ function matrixCells(below: readonly MatrixRow[], names: readonly string[]): rea
       const time = times[i];
       const { line } = row;
       if (isSame(from)(to)) return [];
-      if (isMissing(time) || (isTime(time) && /^0+(?:[.,]0+)?(?![\d.,])/.test(time!))) {
+      if (isMissing(time) || isZero(time)) {
         const isMember = isName(to) && (hasTimes[i] || below.some((other) => isSame(other.from)(to)));
         return isMember ? [{ from, to, time: undefined, line }] : [];
       }

@@ -1,6 +1,7 @@
 /* Reads a *pair list*: a table of RTTs in which each row has two members and a time, such as `m1,m2,10ms`. */
 
-import type { Row, Table } from '../../../cli/table.js';
+import type { Row } from '../../../cli/table.js';
+import { alignedCells, blankCellError, rowsWithGaps } from './aligned-cells.js';
 import type { Caption } from './captions.js';
 import {
   captionsOf,
@@ -8,69 +9,127 @@ import {
   checkNames,
   checkQuantity,
   isName,
+  type LineText,
   MEMBER_HEADING,
   PAIR_HINT,
   TableError,
+  type WrittenTable,
 } from './table-rows.js';
 import type { Pair, TableCells } from './table-values.js';
 import { timeColumn } from './time-column.js';
 import { isMissing, isRateUnit, isTime, namesShortUnit } from './times.js';
 
-/** Reads one pair per row. Any text splits at spaces, so with that separator all rows but one have to be pairs. */
-export function readPairList(rows: readonly Row[], written: Table): TableCells | undefined {
-  const isSpaceSeparated = written.separator === ' ';
-  const isPair = ({ cells: [from, to, ...times] }: Row): boolean => isName(from) && isName(to) && times.some(isTime);
-  const found = rows.filter(isPair);
-  const known = new Set(found.flatMap(({ cells: [from, to] }) => [from, to]));
-  // A line with two members but no time is not a heading.
-  const hasMember = ({ cells: [from, to] }: Row): boolean =>
-    isName(from) && isName(to) && (known.has(from) || known.has(to));
-  // Nor is a line with a member and a time, even if its other name cannot be read.
-  const isDamaged = ({ cells: [from, to, ...times] }: Row): boolean =>
-    !isSpaceSeparated && (known.has(from) || known.has(to)) && times.some(isTime);
-  const first = rows.findIndex((row) => isPair(row) || hasMember(row) || isDamaged(row));
-  if (found.length === 0 || (isSpaceSeparated && found.length < rows.length - 1)) return undefined;
-  // In a matrix, each row has one name and then times.
-  const hasTime = ({ cells: [from, ...times] }: Row): boolean => isName(from) && times.some(isTime);
-  if (found.length < rows.filter(hasTime).length / 2) return undefined;
+const hasTwoNames = ({ cells: [from, to] }: Row): boolean => isName(from) && isName(to);
+const isPair = (row: Row): boolean => hasTwoNames(row) && row.cells.slice(2).some(isTime);
 
-  // It is a pair list. Find the column of the times and their unit, then read the rows.
-  checkNames(rows, 2);
-  const above = rows.slice(0, first);
-  const heading = above.at(-1)?.cells ?? [];
-  const { index: column, name, isDoubtful } = timeColumn(found, above.at(-1), isSpaceSeparated);
-  const titles = above.slice(0, -1).flatMap(({ cells }) => cells);
-  // Without a cell above the times, the row above them is a title.
+/** @returns undefined if the rows are not a pair list */
+export function readPairList(given: readonly Row[], written: WrittenTable): TableCells | undefined {
+  const isSpaceSeparated = written.separator === ' ';
+  const known = new Set(given.filter(isPair).flatMap(({ cells }) => cells.slice(0, 2)));
+  const first = firstPairIndex(given, known, isSpaceSeparated);
+  if (first === undefined) return undefined;
+
+  // Find the column of the times.
+  checkNames(given, 2);
+  const rows = isSpaceSeparated ? withCellsInColumns(given, first, written.lineText) : given;
+  const found = rows.filter(isPair);
+  const header = rows[first - 1];
+  const heading = header?.cells ?? [];
+  const { index: column, name, isDoubtful } = timeColumn(found, header, isSpaceSeparated);
+
+  // Check that its numbers are times. Without a cell above them, the header is a title.
+  const titles = rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells);
   if (heading[column] === undefined) titles.push(heading[0] ?? '');
   // The next column may hold the unit, as in `m1,m2,940,Mbit/s`.
   const nextCell = found[0]!.cells[column + 1] ?? '';
   if (isRateUnit(nextCell)) titles.unshift(nextCell);
   checkQuantity(titles, heading[column] ?? '');
   checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column] ?? ''] })));
-  const pairs = rows.slice(first).flatMap((row): Pair[] => {
-    const [from = '', to = ''] = row.cells;
-    const time = row.cells[column];
-    const { line } = row;
-    const label = row.cells.slice(2).filter(isLabel).join();
-    if (from === to && isName(from)) return [];
-    if (isTime(time) && isName(from) && isName(to)) return [{ from, to, time, line, label }];
-    const isRemark = !isTime(time) && !(isName(from) && isName(to));
-    if (isRemark || (isMissing(time) && !hasMember(row))) return [];
-    if (isMissing(time)) return [{ from, to, time: undefined, line }];
-    throw new TableError(
-      row,
-      `expected two members and a time, found ${row.cells.map((cell) => `"${cell}"`).join(', ')}`,
-      PAIR_HINT,
-    );
-  });
-  const used = rows.filter((row) => isPair(row) || hasMember(row));
+
+  // Read the rows, and the texts around them.
+  const pairs = rows.slice(first).flatMap((row) => pairIn(row, column, known) ?? []);
+  const used = rows.filter((row) => isPair(row) || hasMember(row, known));
   const captions = captionsOf(written, rows[first]!.line, used).flatMap((caption) =>
-    caption.line === above.at(-1)?.line ? lastCaptions(caption, { heading, column, isSpaceSeparated }) : caption,
+    caption.line === header?.line
+      ? lastCaptions(caption, { heading, column, isSpaceSeparated, pairs: found })
+      : caption,
   );
   const doubt = `the RTTs are read from ${name}, but another column has numbers too; give the right one the heading RTT`;
   const warnings = isDoubtful ? [{ line: found[0]!.line, text: doubt }] : [];
   return { pairs, captions, choices: name === undefined ? [] : [name], warnings };
 }
+
+/** Whether a row has two names, of which one is `known` from a row with a time. Such a row is no heading. */
+function hasMember(row: Row, known: ReadonlySet<string>): boolean {
+  return hasTwoNames(row) && row.cells.slice(0, 2).some((name) => known.has(name));
+}
+
+/** Where the pairs begin; undefined if the rows are not a pair list. @param known the names in the rows that have a time */
+function firstPairIndex(
+  rows: readonly Row[],
+  known: ReadonlySet<string>,
+  isSpaceSeparated: boolean,
+): number | undefined {
+  const pairCount = rows.filter(isPair).length;
+  // In a matrix, each row has one name and then times.
+  const hasTime = ({ cells: [from, ...times] }: Row): boolean => isName(from) && times.some(isTime);
+  if (pairCount === 0 || pairCount < rows.filter(hasTime).length / 2) return undefined;
+
+  // Any text splits at spaces, so with that separator all rows but one have to be pairs, although some may lack their time.
+  const lacksTime = (row: Row): boolean =>
+    hasMember(row, known) &&
+    (row.cells.slice(2).every(isMissing) || row.cells.slice(0, 2).every((name) => known.has(name)));
+  if (isSpaceSeparated && rows.filter((row) => !isPair(row) && !lacksTime(row)).length > 1) return undefined;
+
+  // A row with a member and a time is no heading, even if its other name cannot be read.
+  const isDamaged = ({ cells: [from = '', to = '', ...times] }: Row): boolean =>
+    !isSpaceSeparated && (known.has(from) || known.has(to)) && times.some(isTime);
+  return rows.findIndex((row) => isPair(row) || hasMember(row, known) || isDamaged(row));
+}
+
+/**
+ * Repairs what splitting at spaces has done to blank cells, and to headings of several words.
+ *
+ * @param first the index of the first pair
+ * @throws TableError if it is unclear which cells of a row are blank
+ */
+function withCellsInColumns(rows: readonly Row[], first: number, lineText: LineText): readonly Row[] {
+  const header = rows[first - 1];
+  const below = rows.slice(first);
+  // The words of a title may stand above the numbers by chance.
+  const isHeading =
+    header !== undefined && (hasMemberHeadings(header.cells) || /\S {2}/.test(lineText(header.line).trim()));
+  const aligned = isHeading ? alignedCells({ header, rows: below }, 2, lineText) : undefined;
+  if (aligned !== undefined) return [...rows.slice(0, first - 1), aligned.header, ...aligned.rows];
+
+  const [withGap] = rowsWithGaps(below, lineText);
+  if (withGap !== undefined) throw blankCellError(withGap);
+  if (!isHeading) return rows;
+  // A unit in brackets, and the word "deviation", belong to the heading before them.
+  const cells = header.cells.join(' ').split(/ (?![([]|dev)/i);
+  return below.some((row) => row.cells.length === cells.length) ? rows.with(first - 1, { ...header, cells }) : rows;
+}
+
+const hasMemberHeadings = (heading: readonly string[]): boolean =>
+  heading.slice(0, 2).every((cell) => MEMBER_HEADING.test(cell));
+
+/** @returns undefined for a remark, or for a host's time to itself @throws TableError if the row is damaged */
+function pairIn(row: Row, column: number, known: ReadonlySet<string>): Pair | undefined {
+  const { line, cells } = row;
+  const [from = '', to = ''] = cells;
+  const time = cells[column];
+  if (hasTwoNames(row)) {
+    if (from === to) return undefined;
+    if (isTime(time)) return { from, to, time, line, label: cells.slice(2).filter(isLabel).join() };
+    if (isMissing(time)) return hasMember(row, known) ? { from, to, time: undefined, line } : undefined;
+  } else if (!isTime(time)) return undefined;
+  const shown = cells.slice(0, MAX_SHOWN_CELLS).map((cell) => `"${cell}"`);
+  if (cells.length > MAX_SHOWN_CELLS) shown.push('...');
+  throw new TableError(row, `expected two members and a time, found ${shown.join(', ')}`, PAIR_HINT);
+}
+
+/** A paragraph of prose has hundreds of cells. */
+const MAX_SHOWN_CELLS = 10;
 
 /** A cell that tells the samples of a series apart: a timestamp, a weekday, or a numbered run. */
 const SAMPLE_NAME =
@@ -79,21 +138,30 @@ const SAMPLE_NAME =
 /** Whether a cell is a text such as `max` or `backup`. Rows with different labels are not one series. */
 const isLabel = (cell: string): boolean => /^\p{L}/u.test(cell) && !SAMPLE_NAME.test(cell) && !isMissing(cell);
 
+interface PairLayout {
+  readonly heading: readonly string[];
+  /** The index of the times. */
+  readonly column: number;
+  readonly isSpaceSeparated: boolean;
+  /** The rows that have a time. */
+  readonly pairs: readonly Row[];
+}
+
 /** What the row directly above a list of pairs says. It may be a heading, or a title that happens to contain the separator. */
-function lastCaptions(
-  whole: Caption,
-  { heading, column, isSpaceSeparated }: { heading: readonly string[]; column: number; isSpaceSeparated: boolean },
-): readonly Caption[] {
+function lastCaptions(whole: Caption, { heading, column, isSpaceSeparated, pairs }: PairLayout): readonly Caption[] {
   const ownCell = heading[column] ?? '';
-  const hasEnds = heading.slice(0, 2).every((cell) => MEMBER_HEADING.test(cell));
   // In a title such as "Sites: eu, us", a part after a comma is no unit.
-  if (ownCell === '' || (isSpaceSeparated && !hasEnds))
+  if (ownCell === '' || (isSpaceSeparated && !hasMemberHeadings(heading)))
     return [{ ...whole, takesLoneUnit: namesShortUnit(heading[column] ?? heading[0] ?? '') }];
 
-  // The headings of other columns of numbers say nothing about this column. With spaces, a heading may have several words.
-  const text = isSpaceSeparated && column === 2 ? heading.slice(2).join(' ') : ownCell;
-  return [
-    { ...whole, text: heading.slice(0, 2).join(', '), takesLoneUnit: false },
-    { ...whole, kind: 'heading', text },
-  ];
+  // The headings of other columns say nothing about this column.
+  const aboveNames: Caption = { ...whole, text: heading.slice(0, 2).join(', '), takesLoneUnit: false };
+  const own: Caption = { ...whole, kind: 'heading', text: ownCell };
+  if (!isSpaceSeparated || column > 2) return [aboveNames, own];
+
+  // With spaces, the later words belong to this heading, unless each has a column of its own.
+  const hasOtherNumbers = pairs.some(({ cells }) => cells.length === heading.length && cells.slice(3).some(isTime));
+  if (!hasOtherNumbers) return [aboveNames, { ...own, text: heading.slice(2).join(' ') }];
+  const laterHeadings: Caption = { ...whole, kind: 'remark', text: heading.slice(3).join(' ') };
+  return namesShortUnit(ownCell) ? [aboveNames, own] : [aboveNames, own, laterHeadings];
 }

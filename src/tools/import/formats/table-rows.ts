@@ -7,6 +7,14 @@ import { isErrorValue, type Row, type Table } from '../../../cli/table.js';
 import type { Caption } from './captions.js';
 import { isMissing, isTime, namesDeviation, otherUnitIn } from './times.js';
 
+/** A table before its cells were tidied or its columns reordered. */
+export interface WrittenTable extends Table {
+  readonly lineText: LineText;
+}
+
+/** Returns the text of a line, by its number. */
+export type LineText = (line: number) => string;
+
 /** A name of a few words, such as `Washington DC` or `US East (Ohio)`. */
 export const PLACE = /^\p{L}[\p{L}\d.-]*(?:,? \(?[\p{L}\d.-]+\)?){0,4}$/u;
 

@@ -1,0 +1,84 @@
+/* Tests tables with spaces between their columns, in which a blank cell or corner is not a cell at all. */
+
+import { expect, test } from 'vitest';
+import { CITY_RTTS_MS, importCase, importTable } from './cluster.js';
+
+const RTTS = [30, 50, 40];
+
+test.each([
+  'aligned-full.txt',
+  'aligned-lower.txt',
+  'aligned-blank-diagonal.txt',
+  'upper-nocorner-blank.txt',
+  'matrix-notescol.txt',
+  'matrix-notes.txt',
+])('%s gives its RTTs', (name) => {
+  expect(importCase(name)).toMatchObject({ rttsMs: CITY_RTTS_MS, warnings: [] });
+});
+
+test.each([
+  ['no corner and single spaces', 'm1 m2 m3\nm1 0 30 50\nm2 30 0 40\nm3 50 40 0'],
+  ['no corner and self-pings', 'm1 m2 m3\nm1 0.05 30 50\nm2 30 0.04 40\nm3 50 40 0.05'],
+  [
+    'no corner and a header that has lost its indentation',
+    'm1  m2  m3\nm1   0  30  50\nm2  30   0  40\nm3  50  40   0',
+  ],
+  ['no corner and only the lower triangle', 'm1 m2 m3\nm1 -\nm2 30 -\nm3 50 40 -'],
+  ['no corner and only the cells above the diagonal', '    m2  m3\nm1  30  50\nm2      40'],
+  ['a corner of two words', 'RTT (ms) m1 m2 m3\nm1 - 30 50\nm2 30 - 40\nm3 50 40 -'],
+  ['a corner of three words', 'RTT in µs     m2     m3\nm1         30000  50000\nm2                40000'],
+  ['a member in the corner', 'm1 m2 m3\nm1 30 50\nm2 - 40'],
+  ['a space before each unit', '    m1     m2     m3\nm1         30 ms  50 ms\nm2  30 ms         40 ms'],
+  ['a lower triangle without a diagonal', 'ms m1 m2 m3\nm2 30\nm3 50 40'],
+  ['a lower triangle with self-pings', 'ms m1 m2 m3\nm1 0.05\nm2 30 0.04\nm3 50 40 0.05'],
+  ['a blank cell after the diagonal', 'ms  m1  m2  m3\nm1   -      50\nm2  30   -  40\nm3  50  40   -'],
+  ['a blank cell at the end of a row', 'ms m1 m2 m3\nm1 - 30\nm2 30 - 40\nm3 50 40 -'],
+  ['self-pings and a column of notes', 'ms m1 m2 m3 notes\nm1 0.05 30 50\nm2 30 0.04 40 backup\nm3 50 40 0.05'],
+])('a matrix with %s gives its RTTs', (_, table) => {
+  expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
+});
+
+test.each([
+  ['a blank diagonal', 'ms m1 m2 m3\nm1 30 50\nm2 30 40\nm3 50 40', 2],
+  ['a blank diagonal and no corner', 'm1 m2 m3\nm1 30 50\nm2 30 40\nm3 50 40', 2],
+  ['a blank lower triangle', 'ms m1 m2 m3\nm1 0 30 50\nm2 0 40\nm3 0', 3],
+  ['only the cells above the diagonal', 'ms m2 m3\nm1 30 50\nm2 40', 3],
+  ['two spaces in place of a cell', 'from m1 m2 m3\nm1 -  50\nm2 30 - 40\nm3 50 40 -', 2],
+])('a matrix that is not aligned is refused if it has %s', (_, table, line) => {
+  expect(() => importTable(table)).toThrow(new RegExp(`^rtt.csv:${line}: .*which cells are blank`));
+});
+
+test('a cell of an aligned matrix that is not a time is refused', () => {
+  expect(() => importCase('damaged-timeouts.txt')).toThrow('expected a time from paris to milan, found "timeout"');
+});
+
+test.each([
+  ['numbers', 'from  to  rtt  sent\nm1    m2   30   100\nm1    m3        100\nm2    m3   40   100'],
+  ['times with units', 'From  To  RTT    Sent\nm1    m2  30 ms  100\nm1    m3         100\nm2    m3  40 ms  100'],
+])('a blank cell among the %s of an aligned pair list does not shift the next column', (_, table) => {
+  expect(importTable(table)).toMatchObject({
+    rttsMs: [30, 0, 40],
+    warnings: ['rtt.csv: has no time between m1 and m3 (line 3)'],
+  });
+});
+
+test('a pair list that is not aligned is refused if two spaces stand in place of a cell', () => {
+  const table = 'source target rtt sent\nm1 m2 30 100\nm1 m3  100\nm2 m3 40 100';
+  expect(() => importTable(table)).toThrow(/^rtt.csv:3: .*which cells are blank/);
+});
+
+test.each([
+  'From  To  Mean deviation  RTT\nm1    m2  1.5             30\nm1    m3  2               50\nm2    m3  2               40',
+  'From To Mean deviation RTT\nm1 m2 1.5 30\nm1 m3 2 50\nm2 m3 2 40',
+  'From To Jitter (ms) RTT (ms)\nm1 m2 1.5 30\nm1 m3 2 50\nm2 m3 2 40',
+  'From To RTT Jitter Packet loss\nm1 m2 30 1.5 0%\nm1 m3 50 2 0%\nm2 m3 40 2 0%',
+])('a heading of several words does not shift the next heading in %j', (table) => {
+  expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
+});
+
+test('the unit of a later column of numbers only causes a warning', () => {
+  expect(importTable('from to latency jitter_us\nm1 m2 30 900\nm1 m3 50 900\nm2 m3 40 900')).toMatchObject({
+    rttsMs: RTTS,
+    warnings: [expect.stringContaining('"jitter_us" mentions µs, but the numbers are read in ms')],
+  });
+});
