@@ -3,6 +3,7 @@
 import type { Row } from '../../../cli/table.js';
 import { alignedCells, blankCellError, rowsWithGaps } from './aligned-cells.js';
 import type { Caption } from './captions.js';
+import { isRankHeading, rankIn, withOnePercentile } from './percentiles.js';
 import {
   captionsOf,
   checkDecimalSeparators,
@@ -47,7 +48,9 @@ export function readPairList(given: readonly Row[], written: WrittenTable): Tabl
   checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column] ?? ''] })));
 
   // Read the rows, and the texts around them.
-  const pairs = rows.slice(first).flatMap((row) => pairIn(row, column, known) ?? []);
+  const rankColumn = heading.findIndex((cell, i) => i >= 2 && i !== column && isRankHeading(cell));
+  const all = rows.slice(first).flatMap((row) => pairIn(row, { column, rankColumn, known }) ?? []);
+  const { pairs, choices, warnings } = withOnePercentile(all);
   const used = rows.filter((row) => isPair(row) || hasMember(row, known));
   const captions = captionsOf(written, rows[first]!.line, used).flatMap((caption) =>
     caption.line === header?.line
@@ -55,8 +58,12 @@ export function readPairList(given: readonly Row[], written: WrittenTable): Tabl
       : caption,
   );
   const doubt = `the RTTs are read from ${name}, but another column has numbers too; give the right one the heading RTT`;
-  const warnings = isDoubtful ? [{ line: found[0]!.line, text: doubt }] : [];
-  return { pairs, captions, choices: name === undefined ? [] : [name], warnings };
+  return {
+    pairs,
+    captions,
+    choices: name === undefined ? choices : [name, ...choices],
+    warnings: isDoubtful ? [{ line: found[0]!.line, text: doubt }, ...warnings] : warnings,
+  };
 }
 
 /** Whether a row has two names, of which one is `known` from a row with a time. Such a row is no heading. */
@@ -113,14 +120,24 @@ function withCellsInColumns(rows: readonly Row[], first: number, lineText: LineT
 const hasMemberHeadings = (heading: readonly string[]): boolean =>
   heading.slice(0, 2).every((cell) => MEMBER_HEADING.test(cell));
 
+interface PairColumns {
+  /** The index of the times. */
+  readonly column: number;
+  /** The index of the column that says which percentile a row is; -1 if there is none. */
+  readonly rankColumn: number;
+  /** The names in the rows that have a time. */
+  readonly known: ReadonlySet<string>;
+}
+
 /** @returns undefined for a remark, or for a host's time to itself @throws TableError if the row is damaged */
-function pairIn(row: Row, column: number, known: ReadonlySet<string>): Pair | undefined {
+function pairIn(row: Row, { column, rankColumn, known }: PairColumns): Pair | undefined {
   const { line, cells } = row;
   const [from = '', to = ''] = cells;
   const time = cells[column];
   if (hasTwoNames(row)) {
     if (from === to) return undefined;
-    if (isTime(time)) return { from, to, time, line, label: cells.slice(2).filter(isLabel).join() };
+    if (isTime(time))
+      return { from, to, time, line, label: cells.slice(2).filter(isLabel).join(), rank: rankIn(cells, rankColumn) };
     if (isMissing(time)) return hasMember(row, known) ? { from, to, time: undefined, line } : undefined;
   } else if (!isTime(time)) return undefined;
   const shown = cells.slice(0, MAX_SHOWN_CELLS).map((cell) => `"${cell}"`);

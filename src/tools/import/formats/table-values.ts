@@ -16,6 +16,8 @@ export interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
   readonly line: number;
   /** What sets it apart from other values of its pair: a text in its row, such as `max` or `backup`, or a repeated column. */
   readonly label?: string | undefined;
+  /** Which percentile it is, as the table writes it: `p95` or `0.95`. */
+  readonly rank?: string | undefined;
 }
 
 /** A table whose layout is known. */

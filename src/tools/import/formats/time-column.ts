@@ -9,6 +9,7 @@
 
 import type { Row } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
+import { isRankHeading } from './percentiles.js';
 import { TableError } from './table-rows.js';
 import { headingWords, isMissing, isTime, namesDeviation, otherUnitIn } from './times.js';
 
@@ -114,7 +115,9 @@ const DELAY_WORD = new RegExp(
 const OTHER_STATISTIC = /\b(?:min(?:imum)?|max(?:imum)?|best|worst|p(?!50\b)\d+|\d\d(?<!50)th|count|sent|seq)\b/;
 
 /** Whether the heading says that a column holds something else, such as the jitter or the packet loss. */
-const isRuledOut = ({ heading }: Column): boolean => namesDeviation(heading) || otherUnitIn([heading]) !== undefined;
+function isRuledOut({ heading }: Column): boolean {
+  return namesDeviation(heading) || isRankHeading(heading) || otherUnitIn([heading]) !== undefined;
+}
 
 /** Whether the heading names the RTT and nothing else, as `rtt_ms` does and `rtt_max` does not. */
 function namesRtt({ heading }: Column): boolean {
