@@ -41,7 +41,8 @@ const RANKS: Readonly<Record<Caption['kind'], number>> = { heading: 3, title: 2,
 /** Spells a column's name as words: `oneWay_us` becomes `one Way us`. */
 const asWords = (text: string): string => text.replaceAll('_', ' ').replace(/([a-z])([A-Z][a-z]|US\b)/g, '$1 $2');
 
-const quoted = ({ text }: Caption): string => `"${text.length > 60 ? `${text.slice(0, 57)}...` : text}"`;
+/** A caption's text in quotes, shortened for a message. */
+export const quoted = ({ text }: Caption): string => `"${text.length > 60 ? `${text.slice(0, 57)}...` : text}"`;
 
 /** A word in a caption that may be the table's unit. */
 interface UnitMention {
@@ -51,23 +52,30 @@ interface UnitMention {
   readonly evidence: 'clear' | 'weak' | 'possible';
 }
 
+export interface StatedUnit extends Stated<TimeUnit> {
+  /** The caption that names the unit. */
+  readonly caption: Caption | undefined;
+}
+
 /** The unit of the numbers that have none of their own. */
-export function unitStatedIn(captions: readonly Caption[]): Stated<TimeUnit> {
+export function unitStatedIn(captions: readonly Caption[]): StatedUnit {
   const mentions = captions.flatMap(unitMentionsIn);
   const counting = mentions.filter(({ evidence }) => evidence !== 'possible');
   // Of equal mentions, the first one in the lowest line counts.
   const best = greatest(counting, (a, b) => rankOf(a) - rankOf(b) || a.caption.line - b.caption.line);
   const unit = best?.unit ?? 'ms';
+  const stated = { value: best?.unit, caption: best?.caption };
   const advice = 'to change that, name the unit in the heading, as in rtt_us';
 
   if (best?.evidence === 'weak' && unit !== 'ms') {
     const text = `the numbers are read in ${unit} because of ${quoted(best.caption)}; ${advice}`;
-    return { value: unit, warnings: [{ line: best.caption.line, text }] };
+    return { ...stated, warnings: [{ line: best.caption.line, text }] };
   }
   const other = mentions.find((each) => each.unit !== unit && each.evidence !== 'weak');
-  if (other === undefined) return { value: best?.unit, warnings: [] };
-  const text = `${quoted(other.caption)} mentions ${other.unit}, but the numbers are read in ${unit}; ${advice}`;
-  return { value: best?.unit, warnings: [{ line: other.caption.line, text }] };
+  if (other === undefined) return { ...stated, warnings: [] };
+  const ending = best?.caption.kind === 'heading' ? `, as the heading ${quoted(best.caption)} says` : `; ${advice}`;
+  const text = `${quoted(other.caption)} mentions ${other.unit}, but the numbers are read in ${unit}${ending}`;
+  return { ...stated, warnings: [{ line: other.caption.line, text }] };
 }
 
 const rankOf = ({ evidence, caption }: UnitMention): number => (evidence === 'clear' ? RANKS[caption.kind] : 0);

@@ -6,7 +6,14 @@ import { durationText } from '../../../words/duration.js';
 import { listed } from '../../../words/list.js';
 import { countedInDigits } from '../../../words/number.js';
 import type { ParsedInput, RoundTrip, RttTable } from '../parsed-input.js';
-import { type Caption, directionStatedIn, type LineWarning, unitStatedIn } from './captions.js';
+import {
+  type Caption,
+  directionStatedIn,
+  type LineWarning,
+  quoted,
+  type StatedUnit,
+  unitStatedIn,
+} from './captions.js';
 import { timeUs, US_PER_UNIT, unitOfCell } from './times.js';
 
 /** One cell of a matrix, or one row of a list of pairs. */
@@ -60,7 +67,7 @@ export function tableInputs(
   const warnings = [...(hasBareNumbers ? unit.warnings : []), ...direction.warnings, ...layoutWarnings].map(
     ({ line, text }) => `${source}:${line}: ${text}`,
   );
-  if (hasBareNumbers && unit.warnings.length === 0) warnings.push(...unlikelyUnitWarning(trips, bareUnit));
+  if (hasBareNumbers && unit.warnings.length === 0) warnings.push(...unlikelyUnitWarning(trips, unit));
 
   const reading = { count: trips.length, units, direction: direction.value, choices, secondTable, warnings };
   if (pairs.length === 0) return [];
@@ -83,13 +90,21 @@ function isCommentedOutRow(text: string, names: readonly string[]): boolean {
 /** Real networks have RTTs within these bounds, so a median outside them suggests the wrong unit. */
 const LIKELY_RTT_US = { min: 100, max: 2e6 };
 
-function unlikelyUnitWarning(trips: readonly RoundTrip[], unit: string): readonly string[] {
+/** Within one rack, RTTs can be this short. They are believed if the table names its unit. */
+const MIN_RACK_RTT_US = 20;
+
+function unlikelyUnitWarning(
+  trips: readonly RoundTrip[],
+  { value: unit = 'ms', caption }: StatedUnit,
+): readonly string[] {
   const us = median(trips.map((trip) => trip.us));
-  if (us >= LIKELY_RTT_US.min && us <= LIKELY_RTT_US.max) return [];
-  const rtt = us < LIKELY_RTT_US.min ? `${us} µs` : durationText(us);
-  return [
-    `${trips[0]!.source}: the median RTT is ${rtt}; if the numbers are not in ${unit}, name their unit in the heading, as in rtt_us`,
-  ];
+  const minUs = caption === undefined ? LIKELY_RTT_US.min : MIN_RACK_RTT_US;
+  if (us >= minUs && us <= LIKELY_RTT_US.max) return [];
+  const { source } = trips[0]!;
+  const rtt = `the median RTT is ${us < minUs ? `${us} µs` : durationText(us)}`;
+  if (caption === undefined)
+    return [`${source}: ${rtt}; if the numbers are not in ${unit}, name their unit in the heading, as in rtt_us`];
+  return [`${source}:${caption.line}: ${rtt}; check that the numbers are in ${unit}, as ${quoted(caption)} says`];
 }
 
 function gapsIn(pairs: readonly Pair[], source: string): readonly ParsedInput[] {

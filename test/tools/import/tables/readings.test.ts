@@ -158,6 +158,22 @@ describe('the unit and the direction of a table', () => {
     expect(importTable(pairs('', factor)).warnings).toEqual([expect.stringContaining(words)]);
   });
 
+  test('cause no warning if the heading names the unit of the short RTTs in one rack', () => {
+    expect(importTable(pairs('from,to,rtt_us', 2)).warnings).toEqual([]);
+  });
+
+  test.each([
+    [
+      '# ping time (s): 60\nfrom,to,avg',
+      MS,
+      'is 40 s; check that the numbers are in seconds, as "# ping time (s): 60" says',
+    ],
+    ['from,to,rtt_us', 0.1, 'is 4 µs; check that the numbers are in µs, as "rtt_us" says'],
+    ['RTT in ms\nfrom,to,rtt_us', US, 'are read in µs, as the heading "rtt_us" says'],
+  ])('cause a warning that quotes the unit in %j instead of asking for one', (above, factor, words) => {
+    expect(importTable(pairs(above, factor)).warnings).toEqual([expect.stringContaining(words)]);
+  });
+
   test('one-way delays in both directions add up to the RTT', () => {
     const table = 'one-way delay,m1,m2,m3\nm1,-,5,25\nm2,25,-,17\nm3,,23,-';
     expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
