@@ -12,6 +12,7 @@ import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { measuredRange } from './facts/links.js';
+import { unusedProse } from './formats/prose.js';
 import type { MeasuredMember } from './members.js';
 import { inputsOfKind, type ParsedInput, type RoundTrip, type RttTable } from './parsed-input.js';
 import { memberCalled, membersByTableName, type TableNames } from './table-names.js';
@@ -46,6 +47,32 @@ export function withMemberNames(parsedInputs: readonly ParsedInput[], members: r
   }
   return { parsedInputs: [...parsedInputs.filter(({ kind }) => kind !== 'round-trip'), ...trips], warnings };
 }
+
+/** Replaces the tables that are only prose, such as "Saved on 12 December", by a warning. They have no RTT between two members. */
+export function withoutProse(
+  parsedInputs: readonly ParsedInput[],
+  members: readonly MeasuredMember[],
+): readonly ParsedInput[] {
+  const causes = new Map<string, readonly ParsedInput[]>();
+  for (const table of inputsOfKind(parsedInputs, 'rtt-table').filter(({ mayBeProse }) => mayBeProse)) {
+    const { source } = table;
+    const { names, pairs } = matchToMembers(table, { members, parsedInputs });
+    const first = inputsOfKind(parsedInputs, 'round-trip').find((trip) => trip.source === source);
+    if (pairs.length > 0 || first === undefined) continue;
+    causes.set(source, unusedProse(source, first.line!, `it ${noMemberText(names, members)}`));
+  }
+  return parsedInputs.flatMap((each) => {
+    if (!causes.has(each.source) || !TABLE_KINDS.has(each.kind)) return [each];
+    return each.kind === 'rtt-table' ? causes.get(each.source)! : [];
+  });
+}
+
+const TABLE_KINDS: ReadonlySet<ParsedInput['kind']> = new Set(['rtt-table', 'round-trip', 'gap']);
+
+const memberNames = (members: readonly MeasuredMember[]): string => members.map(({ name }) => name).join(', ');
+
+const noMemberText = ({ all }: TableNames, members: readonly MeasuredMember[]): string =>
+  `names ${listOf(all)}; the members are ${memberNames(members)}`;
 
 /** What a table has about two members. */
 interface MemberPair {
@@ -142,10 +169,9 @@ function nameWarnings(
   { names, pairs }: MatchedTable,
   members: readonly MeasuredMember[],
 ): readonly string[] {
-  const known = members.map(({ name }) => name).join(', ');
   if (pairs.length === 0 && names.all.length > 0) {
     throw new UsageError(
-      `${source} names ${listOf(names.all)}; the members are ${known}`,
+      `${source} ${noMemberText(names, members)}`,
       'use their names, hosts or addresses, or add `etcdctl member list -w json`, which has all of them',
     );
   }
@@ -158,7 +184,8 @@ function nameWarnings(
       `${source}: ${name} counts as ${names.members.get(name)!.name} for the pairs that have no closer name`,
     );
   const unknown = names.all.filter((name) => !names.members.has(name));
-  if (unknown.length > 0) warnings.push(`left out ${listOf(unknown)} of ${source}; the members are ${known}`);
+  if (unknown.length > 0)
+    warnings.push(`left out ${listOf(unknown)} of ${source}; the members are ${memberNames(members)}`);
   return warnings;
 }
 

@@ -10,6 +10,8 @@ import { etcdServersIn } from '../formats/etcd-servers.js';
 import type { NearMiss } from '../formats/format.js';
 import { FORMATS } from '../formats/index.js';
 import { otherOutput } from '../formats/others.js';
+import { looksLikeProse, unusedProse } from '../formats/prose.js';
+import { UnreadableTable } from '../formats/round-trips.js';
 import { requireHeapRoom } from '../log/heap.js';
 import { STDIN as STDIN_NAME } from '../members.js';
 import type { ParsedInput } from '../parsed-input.js';
@@ -37,12 +39,13 @@ export function readFiles(
   paths: readonly string[],
   skipped: (path: string, found?: string) => void,
 ): readonly ParsedInput[] {
+  const isAmongPaths = (file: string): boolean => paths.some((path) => resolve(path) === resolve(file));
   const skippedUnlessNamed: typeof skipped = (file, why) => {
-    if (!paths.some((path) => resolve(path) === resolve(file))) skipped(file, why);
+    if (!isAmongPaths(file)) skipped(file, why);
   };
   const texts = paths.flatMap((path) => (isFolder(path) ? textsInside(path, skippedUnlessNamed) : [textAt(path)]));
   return texts.flatMap(({ source, text, isNamed, savedSec }) => {
-    const parsedInputs = readText(text, source);
+    const parsedInputs = isNamed || isAmongPaths(source) ? readText(text, source) : readUnlessProse(text, source);
     if (parsedInputs?.length === 0) return [{ kind: 'unused', source, why: 'nothing in it is about a member' }];
     if (parsedInputs !== undefined) {
       return parsedInputs.map((each) => (each.kind === 'member-scrape' ? { ...each, savedSec } : each));
@@ -52,6 +55,19 @@ export function readFiles(
     skipped(source, whySkipped(text));
     return [];
   });
+}
+
+/** Reads a file in a folder, where people also keep notes. Notes that fail as a table only cause a warning. */
+function readUnlessProse(text: string, source: string): readonly ParsedInput[] | undefined {
+  const isProse = (): boolean => looksLikeProse(withoutFormatting(text));
+  try {
+    return readText(text, source)?.map((each) =>
+      each.kind === 'rtt-table' ? { ...each, mayBeProse: isProse() } : each,
+    );
+  } catch (error) {
+    if (!(error instanceof UnreadableTable && isProse())) throw error;
+    return unusedProse(source, error.problem.line, error.problem.message);
+  }
 }
 
 /** @returns undefined if the text is of no known format */
