@@ -3,14 +3,14 @@
  * and the later cells move to the left.
  *
  * A *field* is a word or a phrase with its position in the line. A table is *aligned* if each field stands below exactly one
- * heading. Only then do the positions show which cells are blank.
+ * heading. The positions then show which cells are blank.
  *
  *     ms  m1  m2  m3
  *     m2  30      40      has the cells m2, 30, a blank and 40
  */
 
 import type { Row } from '../../../cli/table.js';
-import { type LineText, TableError } from './table-rows.js';
+import type { LineText } from './table-rows.js';
 import { isTime } from './times.js';
 
 interface Field {
@@ -85,25 +85,24 @@ function cellsBelow(columns: readonly Field[], fields: readonly Field[]): readon
 }
 
 /**
- * The rows with two spaces in place of a cell, in a table that otherwise has single spaces. A script prints such a row if a
- * variable is empty, but a person may have padded a number.
+ * Restores the blank cells of a table with exactly one space after each cell, as a script prints it. Returns undefined if a row
+ * would then have too many cells, or a time in a column of other things, since somebody may only have padded the numbers.
  */
-export function rowsWithGaps(rows: readonly Row[], lineText: LineText): readonly Row[] {
-  const width = rows.reduce((max, { cells }) => Math.max(max, cells.length), 0);
-  const parts = ({ line }: Row): readonly string[] => lineText(line).trim().split(' ');
-  const fullRows = rows.filter(({ cells }) => cells.length === width);
-  if (fullRows.some((row) => parts(row).length > width)) return [];
-  const hasTimes = Array.from({ length: width }, (_, i) => fullRows.some(({ cells }) => isTime(cells[i])));
-  return rows.filter(
-    (row) => row.cells.length < width && parts(row).length === width && hasTimes[parts(row).indexOf('') + 1],
+export function singleSpacedCells({ header, rows }: HeadedRows, lineText: LineText): HeadedRows | undefined {
+  const restored = rows.map(({ line, cells }): Row => {
+    const remaining = [...cells];
+    const parts = lineText(line).trim().split(' ');
+    // A cell in quotes may have spaces of its own.
+    if (parts.filter((part) => part !== '').length !== cells.length) return { line, cells };
+    return { line, cells: parts.map((part) => (part === '' ? '' : remaining.shift()!)) };
+  });
+  const withoutBlanks = restored.filter(({ cells }) => !cells.includes(''));
+  const mayHaveTimes = header.cells.map(
+    (heading, i) =>
+      withoutBlanks.some(({ cells }) => isTime(cells[i])) || rows.some(({ cells }) => cells[0] === heading),
   );
-}
-
-/** The error for a row that has lost a blank cell. */
-export function blankCellError(row: Row): TableError {
-  return new TableError(
-    row,
-    'this row has fewer cells than the table has columns, and its spaces do not show which cells are blank',
-    'write - in blank cells, or put commas between the columns',
-  );
+  const fits = ({ cells }: Row): boolean =>
+    !cells.includes('') ||
+    (cells.length <= header.cells.length && cells.every((cell, i) => !isTime(cell) || mayHaveTimes[i]));
+  return restored.every(fits) ? { header, rows: restored } : undefined;
 }

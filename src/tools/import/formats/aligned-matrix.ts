@@ -7,8 +7,8 @@
 
 import { greatest, min } from 'd3-array';
 import type { Row } from '../../../cli/table.js';
-import { alignedCells, blankCellError, type HeadedRows, rowsWithGaps } from './aligned-cells.js';
-import { isName, isSame, type LineText, MAX_HEADER_ROWS } from './table-rows.js';
+import { alignedCells, type HeadedRows, singleSpacedCells } from './aligned-cells.js';
+import { isName, isSame, type LineText, MAX_HEADER_ROWS, TableError } from './table-rows.js';
 import { isMissing, isTime, isZero, timeUs } from './times.js';
 
 /**
@@ -36,27 +36,61 @@ function hasMostlyValues({ cells: [name, ...others] }: Row): boolean {
  */
 export function withCornerAndBlanks(written: HeadedRows, lineText: LineText): HeadedRows {
   const isRowName = (word: string): boolean => written.rows.some(({ cells: [name = ''] }) => isSame(name)(word));
-  const aligned = alignedCells(written, 1, lineText);
-  if (aligned !== undefined) {
-    // A header that has lost its indentation may line up with the wrong columns.
-    const isShifted = aligned.header.cells[0]!.split(' ').some(isRowName);
-    if (!isShifted && hasEmptyDiagonal(aligned)) return aligned;
-  }
 
-  // The corner is one word, or else all words before the first member. The diagonal with more placeholders decides.
+  // Without positions, the corner that gives the best diagonal counts.
   const words = written.header.cells;
-  const firstMember = Math.max(0, words.findIndex(isRowName));
-  const lacksCorner = firstMember === 0 && !words.slice(1).some(isSame(words[0]!));
-  const readings = (lacksCorner ? [0, 1] : [1, firstMember]).map((cornerWords): HeadedRows => {
+  const readings = cornerLengths(written, words.findIndex(isRowName)).map((cornerWords): HeadedRows => {
     const cells = [words.slice(0, cornerWords).join(' '), ...words.slice(cornerWords)];
-    return { header: { line: written.header.line, cells }, rows: written.rows };
+    return withRestoredBlanks({ header: { line: written.header.line, cells }, rows: written.rows }, lineText);
   });
-  const matrix = greatest(readings, (each) => diagonalOf(each).filter(isPlaceholder).length)!;
-  checkShortRows(matrix, lineText);
-  return matrix;
+  const counted = greatest(readings, countFittingCells)!;
+
+  // Positions are better evidence, unless the cells line up by chance, as they may if the header has lost its indentation.
+  const aligned = alignedCells(written, 1, lineText);
+  if (aligned !== undefined && hasEmptyDiagonal(aligned)) {
+    const hasMemberInCorner = aligned.header.cells[0]!.split(' ').some(isRowName);
+    const losesDiagonal =
+      diagonalOf(aligned).includes('') && diagonalOf(counted).every(Boolean) && hasEmptyDiagonal(counted);
+    if (!hasMemberInCorner && !losesDiagonal) return aligned;
+  }
+  checkShortRows(counted);
+  return counted;
+}
+
+/**
+ * How many of the header's words may be its corner, the likeliest number first.
+ *
+ * @param firstMember the index of the first word that names a row; -1 if there is none
+ */
+function cornerLengths({ header: { cells: words }, rows }: HeadedRows, firstMember: number): readonly number[] {
+  const isFirstWord = isSame(words[0]!);
+  if (firstMember === 0 && !words.slice(1).some(isFirstWord)) {
+    // A member is in the corner only if its row has its RTTs to the others.
+    return rows.some(({ cells }) => isFirstWord(cells[0]!) && cells.some(isTime)) ? [0, 1] : [0];
+  }
+  // A unit in brackets belongs to the corner, as in "RTT (ms)".
+  const likeliest = /^[([]/.test(words[1] ?? '') ? 2 : 1;
+  return [likeliest, Math.max(firstMember, likeliest)];
+}
+
+/** Takes two spaces for a blank cell, unless that moves an RTT onto the diagonal. */
+function withRestoredBlanks(matrix: HeadedRows, lineText: LineText): HeadedRows {
+  const restored = singleSpacedCells(matrix, lineText);
+  if (restored === undefined || !hasEmptyDiagonal(restored)) return matrix;
+  // A short RTT passes for a self-ping, but then the other rows have none.
+  const diagonal = diagonalOf(restored);
+  return diagonal.some(isMeasured) && !diagonal.every(isTime) ? matrix : restored;
+}
+
+/** How many cells on the diagonal are placeholders or self-pings. */
+function countFittingCells(matrix: HeadedRows): number {
+  const hasSelfPings = hasEmptyDiagonal(matrix);
+  return diagonalOf(matrix).filter((cell) => isPlaceholder(cell) || (hasSelfPings && isTime(cell))).length;
 }
 
 const isPlaceholder = (cell: string | undefined): boolean => cell !== undefined && (isMissing(cell) || isZero(cell));
+
+const isMeasured = (cell: string | undefined): boolean => isTime(cell) && !isZero(cell);
 
 /** The index of a row's cell on the diagonal; 0 if its member has no column. */
 function diagonalIndex({ cells: [name = ''] }: Row, header: Row): number {
@@ -79,20 +113,23 @@ function hasEmptyDiagonal(matrix: HeadedRows): boolean {
   return diagonalOf(matrix).every((cell) => !isTime(cell) || timeUs(cell)! < shortestUs / 2);
 }
 
-/** A row may lack cells at its end, as in a lower triangle. Its cell on the diagonal shows whether it has lost an earlier one. */
-function checkShortRows(matrix: HeadedRows, lineText: LineText): void {
+/**
+ * A row may lack cells at its end, as in a lower triangle. But a time on its diagonal has moved there from the right, unless each
+ * row has a time there.
+ */
+function checkShortRows(matrix: HeadedRows): void {
   const { header, rows } = matrix;
+  const diagonal = diagonalOf(matrix);
+  if (diagonal.every(isMeasured)) return;
+
   const isMemberColumn = (name: string, i: number): boolean =>
     rows.some(({ cells }) => isTime(cells[i]) || isSame(name)(cells[0]!));
   const width = header.cells.findLastIndex(isMemberColumn) + 1;
-  const withGaps = rowsWithGaps(rows, lineText);
-  const mayHaveSelfPings = hasEmptyDiagonal(matrix);
-  for (const row of rows.filter(({ cells }) => cells.length < width)) {
-    const diagonal = diagonalIndex(row, header);
-    const endsAtDiagonal = row.cells.length <= diagonal + 1;
-    if (!endsAtDiagonal && withGaps.includes(row)) throw blankCellError(row);
-    if (!isTime(row.cells[diagonal]) || isZero(row.cells[diagonal])) continue;
-    const endsInSelfPing = mayHaveSelfPings && endsAtDiagonal && !row.cells.slice(1).some(isPlaceholder);
-    if (!endsInSelfPing) throw blankCellError(row);
-  }
+  const shifted = rows.find(({ cells }, i) => cells.length < width && isMeasured(diagonal[i]));
+  if (shifted === undefined) return;
+  throw new TableError(
+    shifted,
+    'this row has fewer cells than the matrix has columns, and its spaces do not show which cells are blank',
+    'write - in blank cells, or put commas between the columns',
+  );
 }

@@ -1,7 +1,7 @@
 /* Reads a *pair list*: a table of RTTs in which each row has two members and a time, such as `m1,m2,10ms`. */
 
 import type { Row } from '../../../cli/table.js';
-import { alignedCells, blankCellError, rowsWithGaps } from './aligned-cells.js';
+import { alignedCells, singleSpacedCells } from './aligned-cells.js';
 import type { Caption } from './captions.js';
 import { isRankHeading, rankIn, withOnePercentile } from './percentiles.js';
 import {
@@ -36,14 +36,14 @@ export function readPairList(given: readonly Row[], written: WrittenTable): Tabl
   const found = rows.filter(isPair);
   const header = rows[first - 1];
   const heading = header?.cells ?? [];
-  const { index: column, name, isDoubtful } = timeColumn(found, header, isSpaceSeparated);
+  const { index: column, name, isDelay, isDoubtful } = timeColumn(found, header, isSpaceSeparated);
 
   // Check that its numbers are times. Without a cell above them, the header is a title.
   const titles = rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells);
   if (heading[column] === undefined) titles.push(heading[0] ?? '');
   // The next column may hold the unit, as in `m1,m2,940,Mbit/s`.
   const nextCell = found[0]!.cells[column + 1] ?? '';
-  if (isRateUnit(nextCell)) titles.unshift(nextCell);
+  if (!isDelay && isRateUnit(nextCell)) titles.unshift(nextCell);
   checkQuantity(titles, heading[column] ?? '');
   checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column] ?? ''] })));
 
@@ -98,23 +98,34 @@ function firstPairIndex(
  * Repairs what splitting at spaces has done to blank cells, and to headings of several words.
  *
  * @param first the index of the first pair
- * @throws TableError if it is unclear which cells of a row are blank
  */
 function withCellsInColumns(rows: readonly Row[], first: number, lineText: LineText): readonly Row[] {
-  const header = rows[first - 1];
-  const below = rows.slice(first);
   // The words of a title may stand above the numbers by chance.
-  const isHeading =
-    header !== undefined && (hasMemberHeadings(header.cells) || /\S {2}/.test(lineText(header.line).trim()));
-  const aligned = isHeading ? alignedCells({ header, rows: below }, 2, lineText) : undefined;
-  if (aligned !== undefined) return [...rows.slice(0, first - 1), aligned.header, ...aligned.rows];
+  const header = rows[first - 1];
+  if (header === undefined || !(hasMemberHeadings(header.cells) || /\S {2}/.test(lineText(header.line).trim())))
+    return rows;
 
-  const [withGap] = rowsWithGaps(below, lineText);
-  if (withGap !== undefined) throw blankCellError(withGap);
-  if (!isHeading) return rows;
-  // A unit in brackets, and the word "deviation", belong to the heading before them.
-  const cells = header.cells.join(' ').split(/ (?![([]|dev)/i);
-  return below.some((row) => row.cells.length === cells.length) ? rows.with(first - 1, { ...header, cells }) : rows;
+  const below = rows.slice(first);
+  const joined = {
+    header: { line: header.line, cells: joinedHeadings(lineText(header.line).trim(), below) ?? header.cells },
+    rows: below,
+  };
+  const table = alignedCells({ header, rows: below }, 2, lineText) ?? singleSpacedCells(joined, lineText) ?? joined;
+  return [...rows.slice(0, first - 1), table.header, ...table.rows];
+}
+
+/** Matches the spaces between two headings, but not those in "RTT (ms)", "Mean deviation", "Std dev" and "Round-trip time". */
+const BETWEEN_HEADINGS = / (?![([]|deviation|(?<=std\.? )dev|(?<=trip )time|(?<=round )trip)/i;
+
+/** Splits a line into headings, some of which may have several words. Undefined if quotes already group them. */
+function joinedHeadings(line: string, rows: readonly Row[]): readonly string[] | undefined {
+  if (line.includes('"')) return undefined;
+  const countRowsFor = (headings: readonly string[]): number =>
+    rows.filter(({ cells }) => cells.length === headings.length).length;
+  const words = line.split(/ +/);
+  const phrases = line.split(/ {2,}/);
+  if (phrases.length > 2 && countRowsFor(words) <= rows.length / 2) return phrases;
+  return countRowsFor(words) > 0 ? words : words.join(' ').split(BETWEEN_HEADINGS);
 }
 
 const hasMemberHeadings = (heading: readonly string[]): boolean =>

@@ -2,7 +2,7 @@
  * Chooses the column of a pair list that holds the RTTs. It may stand beside others, such as the maximum or the number of packets.
  *
  * The *candidates* are the columns that have a number in the first row. A column whose first cell is empty is a candidate too if
- * its heading names a delay and no other candidate's heading does. A column that is headed as the RTT wins in any case.
+ * its heading names a delay and no other candidate's heading may do so. A column that is headed as the RTT wins in any case.
  *
  * Example: `rtt_ms` wins over `sent`, and `latency_ms` over `jitter_ms`. With `min` and `max`, the table is refused.
  */
@@ -11,13 +11,15 @@ import type { Row } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
 import { isRankHeading } from './percentiles.js';
 import { TableError } from './table-rows.js';
-import { headingWords, isMissing, isTime, namesDeviation, otherUnitIn } from './times.js';
+import { headingWords, isMissing, isTime, namesDeviation, otherUnitIn, unitOfCell } from './times.js';
 
 /** The column that is read. */
 export interface TimeColumn {
   readonly index: number;
   /** What messages call it, such as `column "rtt_ms"`; undefined if there was no choice. */
   readonly name: string | undefined;
+  /** Whether its heading or the unit in its cells says that it holds delays. */
+  readonly isDelay: boolean;
   /** Whether nothing but the first row speaks for it, while another column may be meant. */
   readonly isDoubtful: boolean;
 }
@@ -48,7 +50,8 @@ export function timeColumn(pairs: readonly Row[], header: Row | undefined, isSpa
 
   // Choose among the candidates.
   const inFirstRow = columns.filter(({ cells }) => isTime(cells[0]));
-  const isDelayInFirstRow = inFirstRow.some(namesDelay);
+  const isDelayInFirstRow =
+    inFirstRow.some(namesDelay) || MAY_NAME_DELAY.test(headingWords(onlyOne(inFirstRow)?.heading ?? ''));
   const isBlank = ({ cells }: Column): boolean => cells.every(isMissing);
   const isLateCandidate = (column: Column): boolean =>
     isHeaded && !isDelayInFirstRow && namesDelay(column) && (column.hasTimes || isBlank(column));
@@ -70,6 +73,7 @@ export function timeColumn(pairs: readonly Row[], header: Row | undefined, isSpa
   return {
     index: chosen.index,
     name: others.length > 0 ? name : undefined,
+    isDelay: namesDelay(chosen) || chosen.cells.some((cell) => unitOfCell(cell) !== undefined),
     isDoubtful: !namesDelay(chosen) && !isRuledOut(chosen) && others.some(isRival),
   };
 }
@@ -82,7 +86,11 @@ function chosenByHeading(candidates: readonly Column[], isHeaded: boolean): Colu
   const named = possible.filter(({ heading }) => /^(?:rtt|round.?trip|avg|average|mean|median)/i.test(heading));
   if (!isHeaded || named.length === 1) return onlyOne(named);
   if (named.length > 1) return onlyOne(named.filter(namesDelay));
-  return possible.every(namesDelay) ? onlyOne(possible) : undefined;
+  const remaining = possible.filter((column) => !namesOtherStatistic(column));
+  const latencies = remaining.filter(
+    ({ heading }) => /latency/i.test(heading) && ONLY_RTT_WORDS.test(headingWords(heading)),
+  );
+  return remaining.every(namesDelay) ? onlyOne(remaining) : onlyOne(latencies);
 }
 
 /** The error for a table without a clear choice. It names the candidates by their headings, or else by their first values. */
@@ -111,6 +119,8 @@ const RTT_WORD = new RegExp(`(?:^| )(?:${RTT})(?: |$)`);
 const DELAY_WORD = new RegExp(
   `(?:^| )(?:${RTT}|${AVERAGE}|latency|delay|ping|one ?way)(?: |$)|^(?:value|(?:value |time )?${UNIT})$`,
 );
+/** Headings that often, but not always, stand above delays. */
+const MAY_NAME_DELAY = /\b(?:time|result|measured|min)\b/;
 /** What else people note about a delay. */
 const OTHER_STATISTIC = /\b(?:min(?:imum)?|max(?:imum)?|best|worst|p(?!50\b)\d+|\d\d(?<!50)th|count|sent|seq)\b/;
 
@@ -125,8 +135,9 @@ function namesRtt({ heading }: Column): boolean {
   return RTT_WORD.test(words) && ONLY_RTT_WORDS.test(words);
 }
 
+const namesOtherStatistic = ({ heading }: Column): boolean => OTHER_STATISTIC.test(headingWords(heading));
+
 /** Whether the heading names a typical delay, as `latency_ms` and `avg` do, and `rtt_max` and `ping_count` do not. */
 function namesDelay(column: Column): boolean {
-  const words = headingWords(column.heading);
-  return DELAY_WORD.test(words) && !OTHER_STATISTIC.test(words) && !isRuledOut(column);
+  return DELAY_WORD.test(headingWords(column.heading)) && !namesOtherStatistic(column) && !isRuledOut(column);
 }

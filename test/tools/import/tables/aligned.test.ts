@@ -32,6 +32,11 @@ test.each([
   ['a lower triangle without a diagonal', 'ms m1 m2 m3\nm2 30\nm3 50 40'],
   ['a lower triangle with self-pings', 'ms m1 m2 m3\nm1 0.05\nm2 30 0.04\nm3 50 40 0.05'],
   ['a blank cell after the diagonal', 'ms  m1  m2  m3\nm1   -      50\nm2  30   -  40\nm3  50  40   -'],
+  ['two spaces in place of a cell', 'from m1 m2 m3\nm1 -  50\nm2 30 - 40\nm3 50 40 -'],
+  ['padded numbers', 'from m1 m2 m3 notes\nm1 -  30 50\nm2 30 - 40\nm3 50 40 -'],
+  ['self-pings and a blank cell at the end of a row', 'ms m1 m2 m3\nm1 0.1 30\nm2 30 0.1 40\nm3 50 40 0.1'],
+  ['a lower triangle with long times on the diagonal', 'ms m1 m2 m3\nm1 20\nm2 30 20\nm3 50 40 20'],
+  ['cells that line up by chance', 'ms m1 m2 m3\nm1 - 30 50\nm2 30 - 40\nm3  40 -'],
   ['a blank cell at the end of a row', 'ms m1 m2 m3\nm1 - 30\nm2 30 - 40\nm3 50 40 -'],
   ['self-pings and a column of notes', 'ms m1 m2 m3 notes\nm1 0.05 30 50\nm2 30 0.04 40 backup\nm3 50 40 0.05'],
 ])('a matrix with %s gives its RTTs', (_, table) => {
@@ -43,7 +48,6 @@ test.each([
   ['a blank diagonal and no corner', 'm1 m2 m3\nm1 30 50\nm2 30 40\nm3 50 40', 2],
   ['a blank lower triangle', 'ms m1 m2 m3\nm1 0 30 50\nm2 0 40\nm3 0', 3],
   ['only the cells above the diagonal', 'ms m2 m3\nm1 30 50\nm2 40', 3],
-  ['two spaces in place of a cell', 'from m1 m2 m3\nm1 -  50\nm2 30 - 40\nm3 50 40 -', 2],
 ])('a matrix that is not aligned is refused if it has %s', (_, table, line) => {
   expect(() => importTable(table)).toThrow(new RegExp(`^rtt.csv:${line}: .*which cells are blank`));
 });
@@ -53,22 +57,23 @@ test('a cell of an aligned matrix that is not a time is refused', () => {
 });
 
 test.each([
-  ['numbers', 'from  to  rtt  sent\nm1    m2   30   100\nm1    m3        100\nm2    m3   40   100'],
+  ['aligned numbers', 'from  to  rtt  sent\nm1    m2   30   100\nm1    m3        100\nm2    m3   40   100'],
+  ['single spaces', 'source target rtt sent\nm1 m2 30 100\nm1 m3  100\nm2 m3 40 100'],
   ['times with units', 'From  To  RTT    Sent\nm1    m2  30 ms  100\nm1    m3         100\nm2    m3  40 ms  100'],
-])('a blank cell among the %s of an aligned pair list does not shift the next column', (_, table) => {
+])('a blank cell in a pair list with %s does not shift the next column', (_, table) => {
   expect(importTable(table)).toMatchObject({
     rttsMs: [30, 0, 40],
     warnings: ['rtt.csv: has no time between m1 and m3 (line 3)'],
   });
 });
 
-test('a pair list that is not aligned is refused if two spaces stand in place of a cell', () => {
-  const table = 'source target rtt sent\nm1 m2 30 100\nm1 m3  100\nm2 m3 40 100';
-  expect(() => importTable(table)).toThrow(/^rtt.csv:3: .*which cells are blank/);
+test('a padded number is not taken for a blank cell', () => {
+  expect(importTable('source target rtt notes\nm1 m2  30\nm1 m3 50 backup\nm2 m3 40').rttsMs).toEqual(RTTS);
 });
 
 test.each([
   'From  To  Mean deviation  RTT\nm1    m2  1.5             30\nm1    m3  2               50\nm2    m3  2               40',
+  'From  To  Ping RTT  Notes\nm1    m2  30\nm1    m3  50        3 retries\nm2    m3  40',
   'From To Mean deviation RTT\nm1 m2 1.5 30\nm1 m3 2 50\nm2 m3 2 40',
   'From To Jitter (ms) RTT (ms)\nm1 m2 1.5 30\nm1 m3 2 50\nm2 m3 2 40',
   'From To RTT Jitter Packet loss\nm1 m2 30 1.5 0%\nm1 m3 50 2 0%\nm2 m3 40 2 0%',

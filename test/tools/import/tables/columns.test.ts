@@ -60,6 +60,11 @@ test.each(['rtt_max', 'rtt_change', 'avg', 'avg_loss', 'ping_count'])(
   },
 );
 
+test.each(['sent', 'p99', 'probes'])('a column of latencies wins over the column %s', (heading) => {
+  const table = pairList(`from,to,latency_ms,${heading}\nm1,m1,,100`, ['30,100', '50,100', '40,100']);
+  expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
+});
+
 describe('a deviation', () => {
   test.each(['jitter_ms', 'Mean deviation', 'avg_jitter', 'rtt_stddev', 'rttMdev', 'Std. dev. (ms)'])(
     'with the heading %s is not taken for the RTT',
@@ -82,7 +87,7 @@ describe('a deviation', () => {
 });
 
 test.each([
-  ['latency_ms,sent', ',100', '"latency_ms" and "sent"'],
+  ['delay_ms,probes', ',100', '"delay_ms" and "probes"'],
   ['min,max', '29,33', '"min" and "max"'],
   ['mean,median', '30,30', '"mean" and "median"'],
   ['sent,jitter', '100,2', '"sent" and "jitter"'],
@@ -102,6 +107,10 @@ test('a column that only the first row has chosen causes a warning', () => {
     rttsMs: RTTS,
     warnings: [expect.stringMatching(/^rtt.csv:1: .* the column that begins with 30, but another column has numbers/)],
   });
+});
+
+test.each(['time', 'min'])('the column %s is read if the column of RTTs is empty', (heading) => {
+  expect(importTable(pairList(`from,to,${heading},rtt`, ['30,', '50,', '40,'])).rttsMs).toEqual(RTTS);
 });
 
 test('import names the column only if there was a choice', () => {

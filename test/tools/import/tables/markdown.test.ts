@@ -29,6 +29,10 @@ test('a rule between two rows of times begins another list', () => {
   expect(warnings).toEqual([expect.stringContaining('another list of the same pairs')]);
 });
 
+test('a table of averages is read although the next column has a unit of bandwidth', () => {
+  expect(importTable('from,to,avg,link\nm1,m2,30,Gbps\nm1,m3,50,Mbps\nm2,m3,40,Gbps').rttsMs).toEqual([30, 50, 40]);
+});
+
 test('a table of bandwidths is not used if only the next column has their unit', () => {
   expect(importCase('md-bw2.md')).toMatchObject({ rttsMs: [0, 0, 0], unused: [expect.stringContaining('Mbit/s')] });
 });
