@@ -1,8 +1,15 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../../src/cli/failure.js';
+import { importCluster } from '../../../../src/tools/import/imported.js';
+import { inputsOfKind } from '../../../../src/tools/import/parsed-input.js';
+import { readFiles } from '../../../../src/tools/import/sources/files.js';
+import { emptyFolder } from '../../../empty-folder.js';
 import { SEEDS, Sometimes } from '../../../seeds.js';
-import { importTable } from './cluster.js';
+import { importTable, memberList } from './cluster.js';
+import { type DrawnFiles, drawnFiles } from './drawn-files.js';
 import { drawnTables } from './drawn-tables.js';
 
 test.for(SEEDS)(
@@ -28,6 +35,46 @@ test.for(SEEDS)(
       expect(result.warnings.join('\n')).toMatch(cause!);
     });
     fc.assert(property, { seed, numRuns: 150 });
+    expect(sometimes.missing()).toEqual([]);
+  },
+);
+
+/** Saves the files in a folder, and imports that folder. */
+function importFolder({ members, table, notes = '' }: DrawnFiles, folder: string) {
+  writeFileSync(join(folder, 'members.txt'), memberList(members));
+  writeFileSync(join(folder, 'rtt.txt'), table);
+  writeFileSync(join(folder, 'notes.txt'), notes);
+  const { parsedInputs, warnings } = importCluster(readFiles([folder], () => {}));
+  const trips = inputsOfKind(parsedInputs, 'round-trip');
+  /** The distinct RTTs that were read for a pair, in either direction. */
+  const between = (...ends: readonly string[]): number[] => [
+    ...new Set(trips.filter(({ from, to }) => ends.includes(from) && ends.includes(to)).map(({ us }) => us / 1000)),
+  ];
+  return {
+    rttsMs: members.flatMap((a, i) => members.slice(i + 1).map((b) => between(a, b))),
+    warnings: warnings.join('\n'),
+  };
+}
+
+test.for(SEEDS)(
+  'a drawn folder with a table and notes gives its RTTs, or a message that names the cause (seed %i)',
+  { tags: 'long' },
+  (seed) => {
+    const folder = emptyFolder();
+    const sometimes = new Sometimes('read', 'refused', 'value missing', 'notes left out');
+    const property = fc.property(drawnFiles, (files) => {
+      if (files.cause !== undefined) {
+        sometimes.saw('refused');
+        expect(() => importFolder(files, folder)).toThrow(files.cause);
+        return;
+      }
+      const { rttsMs, warnings } = importFolder(files, folder);
+      expect(rttsMs).toEqual(files.rttsMs.map((ms) => (ms === 0 ? [] : [ms])));
+      sometimes.saw('read');
+      sometimes.saw('value missing', warnings.includes('has no time between'));
+      sometimes.saw('notes left out', warnings.includes('looks like prose'));
+    });
+    fc.assert(property, { seed, numRuns: 400 });
     expect(sometimes.missing()).toEqual([]);
   },
 );
