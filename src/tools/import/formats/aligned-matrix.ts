@@ -64,6 +64,8 @@ export function withCornerAndBlanks(written: HeadedRows, lineText: LineText): He
  */
 function cornerLengths({ header: { cells: words }, rows }: HeadedRows, firstMember: number): readonly number[] {
   const isFirstWord = isSame(words[0]!);
+  // A row with a time is no list of members.
+  if (words.some(isTime) && firstMember === 0) return [1];
   if (firstMember === 0 && !words.slice(1).some(isFirstWord)) {
     // A member is in the corner only if its row has its RTTs to the others.
     return rows.some(({ cells }) => isFirstWord(cells[0]!) && cells.some(isTime)) ? [0, 1] : [0];

@@ -9,16 +9,16 @@ import {
   checkDecimalSeparators,
   checkNames,
   checkQuantity,
+  hasMemberHeadings,
   isName,
   type LineText,
-  MEMBER_HEADING,
   PAIR_HINT,
   TableError,
   type WrittenTable,
 } from './table-rows.js';
 import type { Pair, TableCells } from './table-values.js';
 import { timeColumn } from './time-column.js';
-import { isMissing, isRateUnit, isTime, namesShortUnit } from './times.js';
+import { isMissing, isTime, namesShortUnit } from './times.js';
 
 const hasTwoNames = ({ cells: [from, to] }: Row): boolean => isName(from) && isName(to);
 const isPair = (row: Row): boolean => hasTwoNames(row) && row.cells.slice(2).some(isTime);
@@ -41,9 +41,8 @@ export function readPairList(given: readonly Row[], written: WrittenTable): Tabl
   // Check that its numbers are times. Without a cell above them, the header is a title.
   const titles = rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells);
   if (heading[column] === undefined) titles.push(heading[0] ?? '');
-  // The next column may hold the unit, as in `m1,m2,940,Mbit/s`.
-  const nextCell = found[0]!.cells[column + 1] ?? '';
-  if (!isDelay && isRateUnit(nextCell)) titles.unshift(nextCell);
+  // Notes often have Markdown tables of hosts and the like. There, each heading counts unless the column clearly holds delays.
+  if (!isDelay && written.ruledLines.has(header?.line ?? 0)) titles.push(...heading);
   checkQuantity(titles, heading[column] ?? '');
   checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column] ?? ''] })));
 
@@ -82,16 +81,17 @@ function firstPairIndex(
   const hasTime = ({ cells: [from, ...times] }: Row): boolean => isName(from) && times.some(isTime);
   if (pairCount === 0 || pairCount < rows.filter(hasTime).length / 2) return undefined;
 
-  // Any text splits at spaces, so with that separator all rows but one have to be pairs, although some may lack their time.
-  const lacksTime = (row: Row): boolean =>
-    hasMember(row, known) &&
-    (row.cells.slice(2).every(isMissing) || row.cells.slice(0, 2).every((name) => known.has(name)));
-  if (isSpaceSeparated && rows.filter((row) => !isPair(row) && !lacksTime(row)).length > 1) return undefined;
-
   // A row with a member and a time is no heading, even if its other name cannot be read.
   const isDamaged = ({ cells: [from = '', to = '', ...times] }: Row): boolean =>
     !isSpaceSeparated && (known.has(from) || known.has(to)) && times.some(isTime);
-  return rows.findIndex((row) => isPair(row) || hasMember(row, known) || isDamaged(row));
+  const first = rows.findIndex((row) => isPair(row) || hasMember(row, known) || isDamaged(row));
+  if (!isSpaceSeparated || hasMemberHeadings(rows[first - 1]?.cells ?? [])) return first;
+
+  // Any text splits at spaces. Without headings such as `from` and `to`, all rows but one have to be pairs, with or without a time.
+  const lacksTime = (row: Row): boolean =>
+    hasMember(row, known) &&
+    (row.cells.slice(2).every(isMissing) || row.cells.slice(0, 2).every((name) => known.has(name)));
+  return rows.filter((row) => !isPair(row) && !lacksTime(row)).length > 1 ? undefined : first;
 }
 
 /**
@@ -127,9 +127,6 @@ function joinedHeadings(line: string, rows: readonly Row[]): readonly string[] |
   if (phrases.length > 2 && countRowsFor(words) <= rows.length / 2) return phrases;
   return countRowsFor(words) > 0 ? words : words.join(' ').split(BETWEEN_HEADINGS);
 }
-
-const hasMemberHeadings = (heading: readonly string[]): boolean =>
-  heading.slice(0, 2).every((cell) => MEMBER_HEADING.test(cell));
 
 interface PairColumns {
   /** The index of the times. */

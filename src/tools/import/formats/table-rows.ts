@@ -10,6 +10,8 @@ import { isMissing, isTime, namesDeviation, otherUnitIn } from './times.js';
 /** A table before its cells were tidied or its columns reordered. */
 export interface WrittenTable extends Table {
   readonly lineText: LineText;
+  /** The lines of the rows that have a rule below them, such as Markdown's `|---|`. */
+  readonly ruledLines: ReadonlySet<number>;
 }
 
 /** Returns the text of a line, by its number. */
@@ -19,6 +21,10 @@ export type LineText = (line: number) => string;
 export const PLACE = /^\p{L}[\p{L}\d.-]*(?:,? \(?[\p{L}\d.-]+\)?){0,4}$/u;
 
 export const MEMBER_HEADING = /^(?:from|to|source|src|target|destination|dest|dst|member|peer)$/i;
+
+/** Whether a row begins with headings such as `from` and `to`. */
+export const hasMemberHeadings = (cells: readonly string[]): boolean =>
+  cells.length >= 2 && cells.slice(0, 2).every((cell) => MEMBER_HEADING.test(cell));
 
 export const isSame = (name: string) => (other: string) => name.toLowerCase() === other.toLowerCase();
 

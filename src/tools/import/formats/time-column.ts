@@ -73,7 +73,10 @@ export function timeColumn(pairs: readonly Row[], header: Row | undefined, isSpa
   return {
     index: chosen.index,
     name: others.length > 0 ? name : undefined,
-    isDelay: namesDelay(chosen) || chosen.cells.some((cell) => unitOfCell(cell) !== undefined),
+    isDelay:
+      namesDelay(chosen) ||
+      /^time\b/i.test(chosen.heading) ||
+      chosen.cells.some((cell) => unitOfCell(cell) !== undefined),
     isDoubtful: !namesDelay(chosen) && !isRuledOut(chosen) && others.some(isRival),
   };
 }
@@ -95,7 +98,7 @@ function chosenByHeading(candidates: readonly Column[], isHeaded: boolean): Colu
 
 /** The error for a table without a clear choice. It names the candidates by their headings, or else by their first values. */
 function undecided(candidates: readonly Column[], header: Row | undefined, firstPair: Row): TableError {
-  if (header !== undefined && candidates.every(({ heading }) => heading !== '')) {
+  if (header !== undefined && candidates.every(({ heading }) => !isMissing(heading))) {
     return new TableError(
       header,
       `expected one column of RTTs, found ${listed(candidates.map(({ heading }) => `"${heading}"`))}`,

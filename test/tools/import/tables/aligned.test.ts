@@ -1,7 +1,7 @@
 /* Tests tables with spaces between their columns, in which a blank cell or corner is not a cell at all. */
 
 import { expect, test } from 'vitest';
-import { CITY_RTTS_MS, importCase, importTable } from './cluster.js';
+import { CITIES, CITY_RTTS_MS, caseText, importCase, importTable } from './cluster.js';
 
 const RTTS = [30, 50, 40];
 
@@ -65,6 +65,16 @@ test.each([
     rttsMs: [30, 0, 40],
     warnings: ['rtt.csv: has no time between m1 and m3 (line 3)'],
   });
+});
+
+test('a pair list may have a title and a remark if its headings name members', () => {
+  const table = `Peer latencies\n${caseText('pairs-ip.txt')}\nMeasured with ping`;
+  expect(importTable(table, CITIES)).toMatchObject({ rttsMs: CITY_RTTS_MS, warnings: [] });
+});
+
+test('the first row of a pair list is not taken for the header of a matrix without a corner', () => {
+  const table = `Peer latencies\n${caseText('pairs-ip.txt').replace('FROM   TO', 'HERE   THERE')}`;
+  expect(() => importTable(table, CITIES)).toThrow(/^rtt.csv:\d/);
 });
 
 test('a padded number is not taken for a blank cell', () => {

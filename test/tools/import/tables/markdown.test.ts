@@ -1,6 +1,7 @@
 /* Tests tables with a rule below their heading, such as Markdown's `|---|`. */
 
 import { expect, test } from 'vitest';
+import { readText } from '../../../../src/tools/import/sources/files.js';
 import { CITY_RTTS_MS, importCase, importTable } from './cluster.js';
 
 test.each([
@@ -29,10 +30,19 @@ test('a rule between two rows of times begins another list', () => {
   expect(warnings).toEqual([expect.stringContaining('another list of the same pairs')]);
 });
 
-test('a table of averages is read although the next column has a unit of bandwidth', () => {
-  expect(importTable('from,to,avg,link\nm1,m2,30,Gbps\nm1,m3,50,Mbps\nm2,m3,40,Gbps').rttsMs).toEqual([30, 50, 40]);
+test('a table of bandwidths is not used although only another column names them', () => {
+  expect(importCase('md-bw2.md')).toMatchObject({ rttsMs: [0, 0, 0], unused: [expect.stringContaining('Bandwidth')] });
 });
 
-test('a table of bandwidths is not used if only the next column has their unit', () => {
-  expect(importCase('md-bw2.md')).toMatchObject({ rttsMs: [0, 0, 0], unused: [expect.stringContaining('Mbit/s')] });
+test('a table of hosts is not used', () => {
+  const hosts =
+    '| Name | Zone | Cores | Disk size |\n|---|---|---|---|\n| m1 | a | 4 | 80 GB |\n| m2 | b | 4 | 80 GB |';
+  expect(importTable(hosts)).toMatchObject({ rttsMs: [0, 0, 0], unused: [expect.stringContaining('Disk size')] });
+});
+
+test('a space-separated table with a rule is read only if its headings name members', () => {
+  expect(importTable('From  To  RTT\n----  --  ---\nm1    m2  30\nm1    m3  50\nm2    m3  40').rttsMs).toEqual([
+    30, 50, 40,
+  ]);
+  expect(readText('Name  Zone  Cores\n----  ----  -----\nm1    a     4\nm2    b     4', 'hosts.txt')).toBeUndefined();
 });

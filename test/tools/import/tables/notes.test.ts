@@ -18,7 +18,7 @@ async function importWithNotes(text: string, ...sources: readonly string[]) {
 describe.each([
   ['several sentences', caseText('notes.txt'), /notes.txt:4: .*expected two members and a time, found "The", "second"/],
   ['one sentence, which passes for a pair', 'Saved on 12 December\n', /notes.txt.* names Saved, on; the members are/],
-  ['a title and a sentence', 'Notes\n=====\nmilan rebooted 3 times\n', /notes.txt.* names milan, rebooted;/],
+  ['a title and a sentence', 'Notes\nmilan rebooted 3 times\n', /notes.txt.* names milan, rebooted;/],
 ])('notes of %s', (_, text, cause) => {
   test('are not used in a folder, with a warning that gives the line and the cause', async () => {
     const { exitCode, printed } = await importWithNotes(text, '.');
