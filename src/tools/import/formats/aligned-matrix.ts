@@ -48,10 +48,11 @@ export function withCornerAndBlanks(written: HeadedRows, lineText: LineText): He
   // Positions are better evidence, unless the cells line up by chance, as they may if the header has lost its indentation.
   const aligned = alignedCells(written, 1, lineText);
   if (aligned !== undefined && hasEmptyDiagonal(aligned)) {
-    const hasMemberInCorner = aligned.header.cells[0]!.split(' ').some(isRowName);
+    const [corner = '', firstColumn = ''] = aligned.header.cells;
+    const hasWrongCorner = corner.split(' ').some(isRowName) || !isName(firstColumn);
     const losesDiagonal =
       diagonalOf(aligned).includes('') && diagonalOf(counted).every(Boolean) && hasEmptyDiagonal(counted);
-    if (!hasMemberInCorner && !losesDiagonal) return aligned;
+    if (!hasWrongCorner && !losesDiagonal) return aligned;
   }
   checkShortRows(counted);
   return counted;
@@ -126,7 +127,9 @@ function checkShortRows(matrix: HeadedRows): void {
 
   const isMemberColumn = (name: string, i: number): boolean =>
     rows.some(({ cells }) => isTime(cells[i]) || isSame(name)(cells[0]!));
-  const width = header.cells.findLastIndex(isMemberColumn) + 1;
+  // A last column without times holds remarks, unless a row ends before its diagonal: the times may then have moved out of it.
+  const endsEarly = rows.some((row) => row.cells.length <= diagonalIndex(row, header));
+  const width = endsEarly ? header.cells.length : header.cells.findLastIndex(isMemberColumn) + 1;
   const shifted = rows.find(({ cells }, i) => cells.length < width && isMeasured(diagonal[i]));
   if (shifted === undefined) return;
   throw new TableError(

@@ -111,7 +111,10 @@ function withCellsInColumns(rows: readonly Row[], first: number, lineText: LineT
     rows: below,
   };
   const table = alignedCells({ header, rows: below }, 2, lineText) ?? singleSpacedCells(joined, lineText) ?? joined;
-  return [...rows.slice(0, first - 1), table.header, ...table.rows];
+  // A host's blank time to itself is no reason to doubt the first column, so that row stays as it was split.
+  const isBlankSelfPing = ({ cells: [from, to, time] }: Row): boolean => from === to && time === '';
+  const pairRows = table.rows.map((row, i) => (isBlankSelfPing(row) ? below[i]! : row));
+  return [...rows.slice(0, first - 1), table.header, ...pairRows];
 }
 
 /** Matches the spaces between two headings, but not those in "RTT (ms)", "Mean deviation", "Std dev" and "Round-trip time". */

@@ -37,6 +37,7 @@ test.each([
   ['self-pings and a blank cell at the end of a row', 'ms m1 m2 m3\nm1 0.1 30\nm2 30 0.1 40\nm3 50 40 0.1'],
   ['a lower triangle with long times on the diagonal', 'ms m1 m2 m3\nm1 20\nm2 30 20\nm3 50 40 20'],
   ['cells that line up by chance', 'ms m1 m2 m3\nm1 - 30 50\nm2 30 - 40\nm3  40 -'],
+  ['a corner whose unit stands above a time', 'RTT (ms) m1 m2 m3\nm1  30.0 50\nm2   40\nm3'],
   ['a blank cell at the end of a row', 'ms m1 m2 m3\nm1 - 30\nm2 30 - 40\nm3 50 40 -'],
   ['self-pings and a column of notes', 'ms m1 m2 m3 notes\nm1 0.05 30 50\nm2 30 0.04 40 backup\nm3 50 40 0.05'],
 ])('a matrix with %s gives its RTTs', (_, table) => {
@@ -47,6 +48,7 @@ test.each([
   ['a blank diagonal', 'ms m1 m2 m3\nm1 30 50\nm2 30 40\nm3 50 40', 2],
   ['a blank diagonal and no corner', 'm1 m2 m3\nm1 30 50\nm2 30 40\nm3 50 40', 2],
   ['a blank lower triangle', 'ms m1 m2 m3\nm1 0 30 50\nm2 0 40\nm3 0', 3],
+  ['no row for the last member', 'ms m1 m2 m3\nm1 30 50\nm2 40', 2],
   ['only the cells above the diagonal', 'ms m2 m3\nm1 30 50\nm2 40', 3],
 ])('a matrix that is not aligned is refused if it has %s', (_, table, line) => {
   expect(() => importTable(table)).toThrow(new RegExp(`^rtt.csv:${line}: .*which cells are blank`));
@@ -75,6 +77,11 @@ test('a pair list may have a title and a remark if its headings name members', (
 test('the first row of a pair list is not taken for the header of a matrix without a corner', () => {
   const table = `Peer latencies\n${caseText('pairs-ip.txt').replace('FROM   TO', 'HERE   THERE')}`;
   expect(() => importTable(table, CITIES)).toThrow(/^rtt.csv:\d/);
+});
+
+test("a host's blank time to itself does not keep a pair list from being read", () => {
+  const table = 'from to delay probes\nm1 m1  100\nm1 m2 30 100\nm1 m3 50 100\nm2 m3 40 100';
+  expect(importTable(table)).toMatchObject({ rttsMs: RTTS, warnings: [] });
 });
 
 test('a padded number is not taken for a blank cell', () => {

@@ -12,7 +12,7 @@ export interface DrawnFiles {
   readonly table: string;
   /** Another file in the same folder. */
   readonly notes: string | undefined;
-  /** What an error has to say if the table is refused; undefined if it must be read. */
+  /** What the error has to say if the table is refused; undefined if it must be read. */
   readonly cause: RegExp | undefined;
 }
 
@@ -35,6 +35,7 @@ interface OtherColumn {
 
 const OTHER_COLUMNS: readonly OtherColumn[] = [
   { heading: 'probes', cell: () => '100', isCandidate: true },
+  { heading: 'hosts_up', cell: () => '3', isCandidate: true },
   { heading: 'sent', cell: () => '100', isCandidate: false },
   { heading: 'max', cell: (ms) => `${ms + 7}`, isCandidate: false },
   { heading: 'p99', cell: (ms) => `${ms + 5}`, isCandidate: false },
@@ -92,7 +93,7 @@ function filesOf(drawn: Choices): DrawnFiles {
     rttsMs,
     table: linesOf(rows, drawn).join(drawn.lineEnd) + drawn.lineEnd,
     notes: drawn.notes?.join('\n'),
-    cause: isPairList && isUnclear ? /expected one column of RTTs, found .*"probes"/ : undefined,
+    cause: isPairList && isUnclear ? /expected one column of RTTs, found .*"(probes|hosts_up)"/ : undefined,
   };
 }
 

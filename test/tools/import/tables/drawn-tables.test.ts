@@ -63,12 +63,16 @@ test.for(SEEDS)(
     const folder = emptyFolder();
     const sometimes = new Sometimes('read', 'refused', 'value missing', 'notes left out');
     const property = fc.property(drawnFiles, (files) => {
-      if (files.cause !== undefined) {
+      let result: ReturnType<typeof importFolder>;
+      try {
+        result = importFolder(files, folder);
+      } catch (error) {
+        if (!(error instanceof UsageError) || files.cause === undefined) throw error;
         sometimes.saw('refused');
-        expect(() => importFolder(files, folder)).toThrow(files.cause);
+        expect(error.message).toMatch(files.cause);
         return;
       }
-      const { rttsMs, warnings } = importFolder(files, folder);
+      const { rttsMs, warnings } = result;
       expect(rttsMs).toEqual(files.rttsMs.map((ms) => (ms === 0 ? [] : [ms])));
       sometimes.saw('read');
       sometimes.saw('value missing', warnings.includes('has no time between'));
