@@ -108,7 +108,7 @@ describe('--strict-reconfig-check', () => {
 
   it('does not undo a temporary change that was refused', () => {
     const { timeline } = run([crash('m3'), '{ at: 2s, action: change-members, target: m2, for: 1s }']);
-    expect(timeline).toEqual(['crash m3', 'change-members m2', `change-members m2 is refused: ${UNHEALTHY}`]);
+    expect(timeline).toEqual(['crash m3', 'remove m2', `remove m2 is refused: ${UNHEALTHY}`]);
   });
 
   it('delays adding a replacement member until the cluster is healthy', () => {

@@ -73,7 +73,7 @@ test('if one of two simultaneous removals is lost, the outcome and the verdict r
   const faults = [at(8, 'change-members', { target: 'm4' }), at(8, 'change-members', { target: 'm5' })];
   expect(run(faults, { members: 5 }).outcomes).toEqual(['done', 'not-injected']);
   expect(explainRun(scenarioWith(faults, { members: 5 })).verdict.reason).toContain(
-    "m5's membership change never took effect",
+    'the removal of m5 never took effect',
   );
 });
 
