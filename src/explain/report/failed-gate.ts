@@ -35,12 +35,16 @@ export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
 function uncheckedHint({ metric }: Assertion, run: CellResult): string {
   const [missed] = notInjectedIn(run.metrics);
   if (missed?.reason === 'never-injected') return 'Check that each fault is due before the run ends, and has a target.';
-  if (missed?.reason === 'refused') return 'If etcd is meant to refuse the operation, assert operations_refused = 1.';
+  if (missed?.reason === 'refused') {
+    const count = run.metrics['operations_refused']?.value ?? 1;
+    return `If etcd is meant to refuse ${count === 1 ? 'the operation' : 'these operations'}, assert operations_refused = ${count}.`;
+  }
   // The failed assertion itself advises `stop.when-done`.
   if (missed?.isPreempted) return '';
   if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
 
-  // The metric is a lower bound, or the run ended before it was measured.
+  // The metric is a lower bound, or the run ended before it was measured. With a full database, a longer run would not help.
+  if (run.metrics['quota_reached']?.value) return 'The database exceeded its quota, so etcd refused writes.';
   const found = run.metrics[metric];
   return found === undefined ? LONGER_RUN_HINT : finishingHint([estimateOf([run], { metric, unit: found.unit })]);
 }

@@ -99,10 +99,29 @@ expect: [no_writes < 3s]
       'faults=[{ at: 0s, action: crash, target: m3 }, { at: 1s, action: change-members, target: m2 }]',
       'assert operations_refused = 1',
     ],
+    [
+      'faults=[{ at: 0s, action: crash, target: m3 }, { at: 1s, action: change-members, target: m2 }, { at: 2s, action: change-members, target: m2 }]',
+      'assert operations_refused = 2',
+    ],
   ])('with %s, advises: %s', async (setting, advice) => {
     const { text } = await sweep(LATE_STALL, '--set', setting, '--replications', '2');
     expect(text).toContain('not checked');
     expect(timesIn(text, advice)).toBe(1);
+  });
+
+  test('names a full database, for which a longer run would not help', async () => {
+    const { text } = await sweep(
+      `name: full
+cluster: { members: 3, raft: { quota-backend-bytes: 4MiB } }
+workload: { kind: open-loop, operations: put, rate: 0.1/s, arrivals: even, value-size: 200kB }
+faults: [{ at: 5s, action: slow-disk, target: follower, extra: 5ms, for: 5s }]
+stop: { after: 5m }
+expect: [no_writes < 3s]`,
+      '--replications',
+      '2',
+    );
+    expect(text).toContain('The database exceeded its quota');
+    expect(text).not.toContain(LONGER_RUN);
   });
 
   test('advises more writes, and no longer run, if too few were sent to see an outage', async () => {
