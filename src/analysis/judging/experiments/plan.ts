@@ -30,7 +30,19 @@ export interface Step {
  * @param dueUs when each fault is due, by its index
  */
 export function stepsOf(runner: ExperimentRunner, run: RunSummary, dueUs: readonly number[]): readonly Step[] {
-  const lastingSpans = faultSpans(run.moments).filter((span) => !isOverAtOnce(span));
+  const spans = faultSpans(run.moments);
+  const lastingSpans = spans.filter((span) => !isOverAtOnce(span));
+  // A member stays down after its removal, but its crash no longer concerns the cluster.
+  const isRemovedSince = ({ member, fromUs }: FaultSpan, untilUs: number): boolean =>
+    spans.some(
+      (other) =>
+        other.member === member &&
+        other.form === 'remove' &&
+        isOverAtOnce(other) &&
+        !other.isRefused &&
+        other.fromUs >= fromUs &&
+        other.fromUs < untilUs,
+    );
   const spansOf = (faults: Subset): readonly FaultSpan[] => {
     const injected = runner.injectedBy(faults);
     return lastingSpans.filter(({ index }) => injected.includes(index));
@@ -44,7 +56,7 @@ export function stepsOf(runner: ExperimentRunner, run: RunSummary, dueUs: readon
       faults,
       before,
       after: [...before, ...faults],
-      during: spansOf(before).filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs),
+      during: spansOf(before).filter((span) => span.fromUs <= atUs && atUs < span.toUs && !isRemovedSince(span, atUs)),
     };
   });
 }

@@ -8,7 +8,7 @@
  * Example: 900 requests fail with the first of three reboots, 1,800 with two, and 2,700 with all. Each reboot has a gain of 900.
  */
 
-import { greatest, max, min, sum } from 'd3-array';
+import { greatest, min, sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import type { RunSummary, Span } from '../../../run/summary/summary.js';
 import {
@@ -34,6 +34,8 @@ export interface Gain {
   readonly insteadOf: number;
   /** Set if the time is the longest of several episodes. */
   readonly isLongest?: true;
+  /** Set if the time is the duration of a goal that the run did not reach. */
+  readonly isLowerBound?: true;
 }
 
 /** A gain that a step has with the run's own seed. */
@@ -43,16 +45,16 @@ export interface Suspicion {
   isWorse(after: RunSummary, before: RunSummary): boolean;
   /** The kind of damage whose presence without the step shows that the gain may be chance. */
   readonly noise: DamageWindow;
+  /** For a time: how much of each episode the step accounts for, in the order of its kind's windows. */
+  readonly episodeAmounts?: readonly number[];
 }
 
 /** The part of one kind of damage that was traced to no step. */
 export interface Remainder {
   readonly measure: DamageWindow;
-  readonly amount: number;
-  /** The whole damage, including the remainder. */
+  /** How many requests, episodes or the like were not traced, and how many there are in all. */
+  readonly count: number;
   readonly total: number;
-  /** Whether the whole damage is more than one request, outage or the like. */
-  readonly isSeveral: boolean;
   /** The amount in the run without faults. */
   readonly background: number;
 }
@@ -133,9 +135,33 @@ export function damageSuspicion(
   // The whole run counts too, since later steps move episodes that come at random times, as they do with packet loss.
   const isLonger = ({ amount, insteadOf }: Gain): boolean =>
     isClearRise(kind, { rise: amount - insteadOf, from: insteadOf });
-  const episodes = windows.map(gainIn).filter(isLonger);
-  const longest = greatest([...episodes, ...[gainIn(WHOLE_RUN)].filter(isLonger)], ({ amount }) => amount);
-  return longest && { gain: { ...longest, ...(episodes.length > 1 && { isLongest: true }) }, isWorse, noise: measure };
+  const episodes = windows.map(gainIn);
+  const lengthened = episodes.filter(isLonger);
+  const longest = greatest([...lengthened, ...[gainIn(WHOLE_RUN)].filter(isLonger)], ({ amount }) => amount);
+  if (longest === undefined) return undefined;
+
+  // An episode that begins with the step is compared on its own, or else a later one of the same length would hide it.
+  const own = windows.find(({ fromUs, toUs }, i) => fromUs <= atUs && atUs < toUs && isLonger(episodes[i]!));
+  const isWorseInOwn = (one: RunSummary, other: RunSummary): boolean =>
+    own !== undefined && isClearRise(kind, { rise: harmIn(one, own) - harmIn(other, own), from: harmIn(other, own) });
+  const isUnfinished = isGoal(kind) && runs.slice(1).every(({ metrics }) => !(GOAL_METRICS[kind] in metrics));
+  return {
+    gain: {
+      ...longest,
+      ...(lengthened.length > 1 && { isLongest: true }),
+      ...(isUnfinished && { isLowerBound: true }),
+    },
+    isWorse: (one, other) => isWorse(one, other) || isWorseInOwn(one, other),
+    noise: measure,
+    episodeAmounts: episodes.map((episode) => (isLonger(episode) ? episode.amount : 0)),
+  };
+}
+
+/** The metric that a run has once it has reached its goal. */
+const GOAL_METRICS = { 'start-up': 'total', rollout: 'rollout' } as const;
+
+function isGoal(kind: DamageKind): kind is keyof typeof GOAL_METRICS {
+  return kind in GOAL_METRICS;
 }
 
 function isClearRise(kind: DamageKind, { rise, from }: { readonly rise: number; readonly from: number }): boolean {
@@ -153,19 +179,27 @@ function worseAmount(run: RunSummary, { kind, window }: DamageWindow): number {
   return sum(WORSE_KINDS[kind] ?? [], (worse) => amountOf(run, { kind: worse, window }));
 }
 
-/** What the gains of all steps leave of one kind of damage. Any failed request counts, and otherwise only more than half. */
+/**
+ * What the confirmed gains leave of one kind of damage. Any failed request counts. Otherwise more than half must be left: of a count
+ * as a whole, or of any one episode of a time.
+ */
 export function remainderOf(
   { measure, windows }: TracedKind,
-  gains: readonly Gain[],
+  confirmed: readonly Suspicion[],
   runs: PlanRuns,
 ): Remainder | undefined {
   const { kind } = measure;
   // A goal's duration is no damage unless a step has lengthened it.
-  if (kind === 'start-up' || kind === 'rollout') return undefined;
-  const combined = (amounts: readonly number[]): number => (isCount(kind) ? sum(amounts) : (max(amounts) ?? 0));
-  const total = combined(windows.map((window) => amountOf(runs.at(-1)!, { ...measure, window })));
-  const amount = total - combined(gains.filter((gain) => gain.measure.kind === kind).map((gain) => gain.amount));
-  if (amount <= (kind === 'failed' ? 0 : total / 2)) return undefined;
-  const isSeveral = (isCount(kind) ? total : windows.length) > 1;
-  return { measure, amount, total, isSeveral, background: amountOf(runs[0]!, measure) };
+  if (isGoal(kind)) return undefined;
+  const own = confirmed.filter(({ gain }) => gain.measure.kind === kind);
+  const amounts = windows.map((window) => amountOf(runs.at(-1)!, { ...measure, window }));
+  const background = amountOf(runs[0]!, measure);
+
+  if (isCount(kind)) {
+    const total = sum(amounts);
+    const count = total - sum(own, ({ gain }) => gain.amount);
+    return count > (kind === 'failed' ? 0 : total / 2) ? { measure, count, total, background } : undefined;
+  }
+  const untraced = amounts.filter((us, i) => own.every(({ episodeAmounts }) => episodeAmounts![i]! < us / 2));
+  return untraced.length > 0 ? { measure, count: untraced.length, total: amounts.length, background } : undefined;
 }

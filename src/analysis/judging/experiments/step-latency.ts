@@ -29,6 +29,24 @@ export function latencyWindowsOf({ atUs, endUs }: Step, steps: readonly Step[], 
   return endUs === atUs ? [untilNextStep(atUs)] : [{ fromUs: atUs, toUs: endUs }, untilNextStep(endUs)];
 }
 
+/**
+ * The part of a window before a later step undoes a rise. From that step on, the original run is faster than the run that lacks it.
+ *
+ * @param runs the original run, and the one that ends with the step whose window this is
+ */
+export function untilUndone(
+  window: Span,
+  steps: readonly Step[],
+  { original, shorter }: { readonly original: RunSummary; readonly shorter: RunSummary },
+): Span {
+  const laterUs = steps.map(({ atUs }) => atUs).filter((atUs) => atUs > window.fromUs && atUs < window.toUs);
+  const undoneUs = laterUs.find((fromUs, i) => {
+    const untilNextStep = { fromUs, toUs: laterUs[i + 1] ?? window.toUs };
+    return isHigher(meanLatencyUs(shorter, untilNextStep), meanLatencyUs(original, untilNextStep));
+  });
+  return { ...window, toUs: undoneUs ?? window.toUs };
+}
+
 /** The mean latency of the requests that were sent in a window, whatever their outcome, µs. It is NaN if there are none. */
 export function meanLatencyUs(run: RunSummary, window: Span): number {
   return meanOf(slicesIn(run, window));
@@ -47,7 +65,11 @@ export function isSteadilyAbove(run: RunSummary, window: Span, usualUs: number):
     parts[Math.floor(earlierRequests / requestsPerPart)]!.push(slice);
     earlierRequests += requestsIn(slice);
   }
-  return parts.map(meanOf).every((us) => exceeds('latency', us, usualUs) && us > MIN_RISE_FACTOR * usualUs);
+  return parts.map(meanOf).every((us) => isHigher(us, usualUs));
+}
+
+function isHigher(us: number, otherUs: number): boolean {
+  return exceeds('latency', us, otherUs) && us > MIN_RISE_FACTOR * otherUs;
 }
 
 function meanOf(slices: readonly Slice[]): number {

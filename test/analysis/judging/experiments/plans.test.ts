@@ -105,6 +105,43 @@ test('a crash that is the first step is not taken for earlier damage', () => {
 test('nothing is run for a database that was full before the first step', () => {
   const text = readFileSync(new URL('../../../../scenarios/full-database.yaml', import.meta.url), 'utf8');
   const { runs, cause } = stepByStep(text);
-  expect(cause).toMatch(/^All of this damage began before the first step, which is due at 60 s\./);
+  expect(cause).toMatch(/^The damage began before the first step, which is due at 60 s\./);
   expect(runs).toBe(0);
+});
+
+test('a higher latency is reported only until a later step undoes it', () => {
+  const { steps } = stepByStep(plan('there-and-back'));
+  const { measure } = steps[0]!.adds.find((gain) => gain.measure.kind === 'latency')!;
+  expect(measure.window.toUs).toBe(14e6);
+});
+
+test('a full database does not hide that two steps lose the quorum', () => {
+  expect(stepByStep(plan('quota-then-power-loss')).blamed).toEqual([0, 1]);
+});
+
+test('a rollout that does not finish gets a lower bound', () => {
+  expect(stepByStep(plan('slow-rollout')).cause).toMatch(/the rollout takes over \d+ s instead of \d+ s/);
+});
+
+test("an outage is traced to its step although an earlier step's repetitions cause as long ones", () => {
+  const { steps } = stepByStep(
+    withSteps(
+      '20/s',
+      '{ at: 5s, every: 40s, action: crash, target: leader, for: 3s }',
+      '{ at: 20s, action: pause, target: leader, for: 3s }',
+    ),
+  );
+  expect(steps.map(({ adds }) => adds.some(({ measure }) => measure.kind === 'outage'))).toEqual([true, true]);
+});
+
+test('a step is not said to happen during the crash of a member that has been removed', () => {
+  const { steps } = stepByStep(
+    withSteps(
+      '20/s',
+      '{ at: 5s, action: crash, target: m3 }',
+      '{ at: 15s, action: change-members, target: m3 }',
+      '{ at: 40s, action: pause, target: m1, for: 3s }',
+    ),
+  );
+  expect(steps.map(({ during }) => during)).toEqual([[], [0], []]);
 });

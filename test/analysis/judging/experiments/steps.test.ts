@@ -123,7 +123,7 @@ test('if the budget runs out for one step, the verdict says so, and keeps what i
 
 test('nothing is run if all damage began before the first step', () => {
   const { runs, cause } = verdict(3, () => ({ failures: { 2: 50 } }));
-  expect(cause).toMatch(/^All of this damage began before the first step, which is due at 10 s\./);
+  expect(cause).toMatch(/^The damage began before the first step, which is due at 10 s\./);
   expect(runs).toBe(0);
 });
 

@@ -1,0 +1,52 @@
+/*
+ * Recognises a run whose damage began before the first step of its plan (plan.ts), such as a plan that repairs a full database. steps.ts
+ * makes no experiments on such a run, since they would trace nothing.
+ *
+ * One long episode can hide what the steps add to it. So the run must also show no sign of new trouble after the first step.
+ */
+
+import { min, sum } from 'd3-array';
+import { requestsIn } from '../../../run/summary/slices.js';
+import { overlapOf, type RunSummary, type Span } from '../../../run/summary/summary.js';
+import { type Damage, damagesOf, isDated, isOfRequests, slicesIn } from './damage.js';
+import type { Step } from './plan.js';
+import { isSteadilyAbove, latencyWindowsOf, meanLatencyUs } from './step-latency.js';
+
+/** An outage is dated from before its cause. If it began this long before a step, the step cannot have begun it. */
+const DATING_ERROR_US = 2_000_000;
+/** A share of failed requests that is this many times as high as before the first step is new trouble. */
+const MIN_RISE_FACTOR = 1.25;
+
+/** Whether a run has damage, all of which began before the first step, and no sign that a step did more. */
+export function isAllDamageEarlier(run: RunSummary, steps: readonly Step[]): boolean {
+  const firstStepUs = steps[0]!.atUs;
+  const damages = damagesOf(run);
+  if (damages.length === 0 || !damages.every((damage) => hasBegunBefore(run, damage, firstStepUs))) return false;
+
+  const hasElection = run.moments.some(({ kind, atUs }) => kind === 'elected' && atUs >= firstStepUs);
+  const losesQuorum = run.minorities.some(({ fromUs }) => fromUs >= firstStepUs);
+  if (hasElection || losesQuorum) return false;
+
+  // While requests fail or hang, their share is what matters. At other times, it is their latency.
+  const grave = damages.filter(({ kind }) => kind !== 'slow');
+  const earlierShare = harmedShare(run, { fromUs: min(grave, ({ fromUs }) => fromUs) ?? 0, toUs: firstStepUs });
+  const usualUs = meanLatencyUs(run, { fromUs: 0, toUs: firstStepUs });
+  const isWorse = (window: Span): boolean =>
+    grave.some((damage) => overlapOf(damage, window) > 0)
+      ? harmedShare(run, window) > MIN_RISE_FACTOR * earlierShare
+      : isSteadilyAbove(run, window, usualUs);
+  return !steps.flatMap((step) => latencyWindowsOf(step, steps, run)).some(isWorse);
+}
+
+function hasBegunBefore(run: RunSummary, damage: Damage, atUs: number): boolean {
+  if (!isDated(damage)) return false;
+  // Requests are dated by when they were sent, and a step also harms those that are in flight. The first must have ended.
+  const errorUs = isOfRequests(damage.kind) ? run.sliceUs + slicesIn(run, damage)[0]!.longestUs : DATING_ERROR_US;
+  return Math.min(damage.fromUs + errorUs, damage.settledUs) < atUs;
+}
+
+/** The share of the requests in a window that failed or got no response. */
+function harmedShare(run: RunSummary, window: Span): number {
+  const slices = slicesIn(run, window);
+  return sum(slices, ({ failed, unanswered }) => failed + unanswered) / Math.max(1, sum(slices, requestsIn));
+}
