@@ -139,7 +139,9 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     const { page, troubles } = await open(browser, { file });
     const cause = page.locator('.cause');
     await cause.getByRole('button', { name: 'Test other combinations' }).waitFor();
-    expect(await cause.locator('.steps').evaluate((steps) => getComputedStyle(steps).whiteSpace)).toBe('pre-line');
+    expect(await page.evaluate("getComputedStyle(document.querySelector('.cause .steps')).whiteSpace")).toBe(
+      'pre-line',
+    );
     const lines = (await cause.textContent())!.split('\n');
     expect(lines.filter((line) => line.startsWith('- With the removal of'))).toHaveLength(3);
     expect(lines.join()).not.toContain('--explain');
