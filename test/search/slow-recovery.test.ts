@@ -13,6 +13,7 @@ import { type ReplayedRun, replaySchedule } from '../../src/search/counterexampl
 import { runSchedule } from '../../src/search/members/run.js';
 import type { Schedule } from '../../src/search/members/schedule.js';
 import { addSlowRecoveries, type SlowRecoveries, slowestWait } from '../../src/search/slow-recovery.js';
+import type { CheckedRun } from '../../src/search/subject.js';
 import { emptyFolder, typed } from '../cli/invoke.js';
 import { spawnSync } from '../processes.js';
 
@@ -40,15 +41,15 @@ describe('a cluster without a leader', () => {
     expect(replayWith(waiting(() => 10))).toMatchObject({ violation: undefined, slowWait: undefined });
   });
 
-  // At 45 s and 130 s, the leader appears only while the clients already try their writes.
-  test.each([45, 90, 130])('for %i s passes with a slow recovery of that length', (seconds) => {
+  // Except at 90 s, the leader appears only while the clients already try their writes.
+  test.each([45, 90, 130, 235])('for %i s passes with a slow recovery of that length', (seconds) => {
     const { violation, slowWait } = replayWith(waiting(() => seconds));
     expect(violation).toBeUndefined();
     expect(slowWait?.limitUs).toBe(30e6);
     expect(Math.abs(slowWait!.waitedUs / 1e6 - seconds)).toBeLessThan(3);
   });
 
-  test.each([250, Number.POSITIVE_INFINITY])('for %d s fails at the same time as in 1.10.0', (seconds) => {
+  test.each([245, Number.POSITIVE_INFINITY])('for %d s fails at the same time as in 1.10.0', (seconds) => {
     const { violation, slowWait, diagnoses } = replayWith(waiting(() => seconds));
     expect(violation).toEqual(STORED.violation);
     expect(slowWait).toBeUndefined();
@@ -85,6 +86,55 @@ describe('a cluster without a leader', () => {
     expect(replayWith(stuckOnce, countsRuns).violation).toEqual(STORED.violation);
     expect(runs).toBe(2);
   });
+});
+
+describe('a cluster with a member that is cut off for good', () => {
+  /** m1 loses its peers but not its clients, so pick-first stays with it, and a random balancer returns to it. */
+  function runWith(balancer: string, seconds: number, seed = 1) {
+    const schedule: Schedule = {
+      ...STORED.schedule,
+      seed,
+      settings: { ...STORED.schedule.settings, voters: 5, clients: 3, preVote: true, balancer },
+      steps: [
+        { kind: 'fault', action: 'partition', target: 'm1', options: {}, atMs: 400, forMs: 5000, lasting: true },
+        { kind: 'fault', action: 'crash', target: 'leader', options: {}, atMs: 500, forMs: 500 },
+      ],
+    };
+    const slowVariant = waiting(() => seconds);
+    return runSchedule(schedule, { plugIns: () => new PlugInUse([recognise('test', slowVariant)]) });
+  }
+
+  function expectSlowRecovery({ violation, waits }: CheckedRun, seconds: number): void {
+    expect(violation).toBeUndefined();
+    const slowWait = slowestWait(waits);
+    expect(slowWait).toMatchObject({ awaited: 'a leader with up-to-date followers', limitUs: 30e6 });
+    expect(Math.abs(slowWait!.waitedUs / 1e6 - seconds)).toBeLessThan(3);
+  }
+
+  test.each([0, 25])('has no slow recovery after %i s without a leader, though pick-first is not served', (seconds) => {
+    const { violation, waits, coverage } = runWith('pick-first', seconds);
+    expect(violation).toBeUndefined();
+    expect(coverage.counts.recoveries).toBe(1);
+    expect(waits?.map(({ awaited }) => awaited)).not.toContain('a write by every client');
+    expect(slowestWait(waits)).toBeUndefined();
+  });
+
+  test.each([45, 55, 170, 235])('has a slow recovery after %i s without a leader, with pick-first', (seconds) => {
+    expectSlowRecovery(runWith('pick-first', seconds), seconds);
+  });
+
+  test('has a slow recovery if a random balancer is served only in its extra time', () => {
+    const run = runWith('random', 59, 6);
+    expect(run.waits?.map(({ awaited }) => awaited)).toContain('a response to every client');
+    expectSlowRecovery(run, 59);
+  });
+
+  test.each([245, Number.POSITIVE_INFINITY])(
+    'fails after %d s without a leader, at the same time as in 1.10.0',
+    (seconds) => {
+      expect(runWith('pick-first', seconds).violation).toMatchObject({ property: 'A Leader Stands', atUs: 61.7e6 });
+    },
+  );
 });
 
 describe('unchanged etcd on long links', () => {

@@ -7,6 +7,7 @@
 
 import { describeEvent } from '../../checking/history/watch-guarantees.js';
 import { judgeLiveness, type Violation } from '../../checking/index.js';
+import type { FinalSummary } from '../../checking/liveness.js';
 import { countOccasions, type Occasions } from '../../checking/occasions.js';
 import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
 import { owedEvent } from '../../checking/replay/watches.js';
@@ -33,6 +34,8 @@ export class LivenessJudge {
   private healedUs = 0;
   /** Whether the cluster had recovered by the end of `awaitRecovery`. */
   private hasRecoveredInTime = false;
+  /** Since when the members have lacked a leader with up-to-date followers; undefined while they have one. */
+  private outageStartedUs: number | undefined;
   /** When the clients last began to repeat a call. */
   private retriesStartedUs = 0;
   /** When the TTL of any lease last began to run. */
@@ -57,7 +60,29 @@ export class LivenessJudge {
   /** Waits until the cluster has recovered. Call it when the faults have just ended. */
   awaitRecovery(): void {
     this.healedUs = this.parts.cluster.simulator.nowUs;
-    this.hasRecoveredInTime = this.recovery.waitFor(RECOVERED_CLUSTER, () => this.recovery.hasRecovered());
+    this.hasRecoveredInTime = this.waitRecordingOutages(RECOVERED_CLUSTER, () => this.recovery.hasRecovered());
+  }
+
+  /**
+   * Like `Recovery.waitFor`, but also records each *outage* that ends meanwhile: a time without a leader with up-to-date followers.
+   * A wait that involves clients cannot show that the members were late, since it may fail for a client that is then excused.
+   */
+  private waitRecordingOutages(awaited: string, done: () => boolean, limitUs?: number): boolean {
+    const poll = (): boolean => {
+      this.trackOutage();
+      return done();
+    };
+    return this.recovery.waitFor(awaited, poll, limitUs);
+  }
+
+  private trackOutage(): void {
+    const summary = { ...this.clusterSummary(), openOperations: [] };
+    if (judgeLiveness(summary, 0).length > 0) {
+      this.outageStartedUs ??= summary.endUs;
+    } else if (this.outageStartedUs !== undefined) {
+      this.recovery.recordWait(RECOVERED_CLUSTER, { sinceUs: this.outageStartedUs, limitUs: this.recovery.limitUs });
+      this.outageStartedUs = undefined;
+    }
   }
 
   /** Waits until all leases have expired. Each may need its TTL, a new leader's extension, and a second attempt at its revocation. */
@@ -96,7 +121,7 @@ export class LivenessJudge {
    */
   serveEveryClient(): ReadonlySet<number> {
     const waiting = this.retryOnAllClients('put');
-    const isServed = this.recovery.waitFor(
+    const isServed = this.waitRecordingOutages(
       'a write by every client',
       () =>
         waiting.size === 0 &&
@@ -110,7 +135,7 @@ export class LivenessJudge {
     // A rolling restart may still be going on.
     const wasRecovered = this.recovery.hasRecovered();
     if (this.recovery.areAllRequired())
-      this.recovery.waitFor(
+      this.waitRecordingOutages(
         'the watches to catch up',
         () => this.owedEventText() === undefined && (!wasRecovered || this.recovery.hasRecovered()),
         WATCH_LIMIT_FACTOR * this.recovery.limitUs + this.watchBacklogUs(),
@@ -149,6 +174,10 @@ export class LivenessJudge {
 
   /** Whether there is one leader, all required members have caught up, and every call has ended. */
   judgeCluster(): Violation[] {
+    return judgeLiveness(this.clusterSummary(), this.recovery.limitUs);
+  }
+
+  private clusterSummary(): FinalSummary {
     const { cluster, clients } = this.parts;
     const members = this.recovery.requiredMembers();
     const { openOperations } = clients;
@@ -157,7 +186,7 @@ export class LivenessJudge {
     // entry is due only after etcd's request timeout.
     const dueUs = endUs - requestTimeoutUs(cluster.members[0]!.config.raft);
     const dueIndex = this.commits.findLast(({ atUs }) => atUs <= dueUs)?.index ?? 0;
-    return judgeLiveness({ endUs, healedUs: this.healedUs, members, openOperations, dueIndex }, this.recovery.limitUs);
+    return { endUs, healedUs: this.healedUs, members, openOperations, dueIndex };
   }
 
   /** Checks that reads succeed again. Linearizability does not cover this: it holds even if every read fails. */
