@@ -6,15 +6,27 @@
 import { type Row, type Table, tablesIn } from '../../../cli/table.js';
 import { groupBy } from '../../../engine/index.js';
 import type { ParsedInput } from '../parsed-input.js';
+import { hasMemberHeadings, isName } from './table-rows.js';
 import { isMissing, isTime } from './times.js';
 
-/** Whether fewer than half of a text's lines look like rows of a table, whatever the separator is. */
+/** Whether a text has no table in it, and fewer than half of its lines look like rows, whatever the separator is. */
 export function looksLikeProse(text: string): boolean {
-  for (const table of tablesIn(text)) if (countTableRows(table) >= table.rows.length / 2) return false;
+  for (const table of tablesIn(text))
+    if (containsTable(table) || countTableRows(table) >= table.rows.length / 2) return false;
   return true;
 }
 
+/** Whether there are headings such as `from` and `to`, or rows of names and times, however much text surrounds them. */
+function containsTable({ rows, separator }: Table): boolean {
+  const timed = rows.filter((row) => row.cells.length > 2 && isName(row.cells[0]) && hasMostlyValues(row));
+  // One short sentence may split like such a row.
+  return rows.some(({ cells }) => hasMemberHeadings(cells)) || timed.length > (separator === ' ' ? 1 : 0);
+}
+
 const isValue = (cell: string): boolean => isTime(cell) || (cell !== '' && isMissing(cell));
+
+const hasMostlyValues = ({ cells: [, ...others] }: Row): boolean =>
+  others.length > 0 && others.filter(isValue).length >= others.length / 2;
 
 /** A row of a table consists mostly of values, or has a *shape* in common with another row: its width and a value's column. */
 function countTableRows({ rows, separator }: Table): number {
@@ -25,8 +37,6 @@ function countTableRows({ rows, separator }: Table): number {
     return hasSingleWords ? [...shapes, `${cells.length} words`] : shapes;
   };
   const byShape = groupBy(rows.flatMap(shapesOf), (shape) => shape);
-  const hasMostlyValues = ({ cells: [, ...others] }: Row): boolean =>
-    others.length > 0 && others.filter(isValue).length >= others.length / 2;
   return rows.filter((row) => hasMostlyValues(row) || shapesOf(row).some((shape) => byShape.get(shape)!.length > 1))
     .length;
 }
