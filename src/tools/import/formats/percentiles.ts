@@ -14,9 +14,12 @@ import { headingWords } from './times.js';
 export const isRankHeading = (heading: string): boolean =>
   /^(?:percentile|quantile|pctl)s?$/.test(headingWords(heading));
 
+/** Other labels, such as `p12`, more likely name a port. */
+const USUAL_PERCENTILE = /^p(?:\d[05]|100|9[5-9][\d.]*)$/i;
+
 /** A row's rank as it is written; undefined if the row is no percentile. @param rankColumn -1 if no column holds ranks */
 export function rankIn(cells: readonly string[], rankColumn: number): string | undefined {
-  if (rankColumn < 0) return cells.slice(2).find((cell) => /^p\d\d[\d.]*$/i.test(cell));
+  if (rankColumn < 0) return cells.slice(2).find((cell) => USUAL_PERCENTILE.test(cell));
   const cell = cells[rankColumn] ?? '';
   return /^(?:[pq]?\d|\.\d|min|median|max)/i.test(cell) ? cell : undefined;
 }
@@ -28,7 +31,7 @@ interface ChosenRows {
   readonly warnings: readonly LineWarning[];
 }
 
-/** Keeps one percentile of each pair, and all rows that are no percentiles. */
+/** Keeps one percentile of each pair in each direction, and all rows that are no percentiles. */
 export function withOnePercentile(pairs: readonly Pair[]): ChosenRows {
   const ranked = pairs.filter(({ rank }) => rank !== undefined);
   const numberIn = ({ rank = '' }: Pair): number => Number(/\d*[.,]?\d+/.exec(rank)?.[0].replace(',', '.'));
@@ -37,7 +40,7 @@ export function withOnePercentile(pairs: readonly Pair[]): ChosenRows {
 
   const dropped = new Set<Pair>();
   let firstWithoutMedian: Pair | undefined;
-  for (const rows of groupBy(ranked, ({ from, to }) => [from, to].sort().join(' ')).values()) {
+  for (const rows of groupBy(ranked, ({ from, to }) => `${from} ${to}`).values()) {
     const chosen = rows.find(isMedian) ?? rows[0]!;
     const others = rows.filter(({ rank }) => rank !== chosen.rank);
     for (const other of others) dropped.add(other);

@@ -47,3 +47,15 @@ test('a column of losses does not hold percentiles', () => {
   const series = 'from,to,loss,rtt\nm1,m2,50%,31\nm1,m2,0%,29\nm1,m2,1%,30\nm1,m3,0%,50\nm2,m3,0%,40';
   expect(importTable(series)).toMatchObject({ rttsMs: RTTS, warnings: [] });
 });
+
+test.each([
+  ['p12', 'p21'],
+  ['p10', 'p50'],
+])('the switch ports %s and %s are no percentiles', (there, back) => {
+  const ports = `from,to,rtt_ms,switch_port\nm1,m2,30,${there}\nm2,m1,32,${back}\nm1,m3,50,p13\nm2,m3,40,p23`;
+  expect(importTable(ports)).toMatchObject({
+    rttsMs: RTTS,
+    warnings: [],
+    reading: expect.not.stringContaining('percentile'),
+  });
+});
