@@ -3,7 +3,6 @@
 import { bisectLeft } from 'd3-array';
 import { median } from '../../../run/statistics/statistics.js';
 import { durationText } from '../../../words/duration.js';
-import { listed } from '../../../words/list.js';
 import { countedInDigits } from '../../../words/number.js';
 import type { ParsedInput, RoundTrip, RttTable } from '../parsed-input.js';
 import {
@@ -118,7 +117,7 @@ function gapsIn(pairs: readonly Pair[], source: string): readonly ParsedInput[] 
     return true;
   });
   if (missing.length === 0) return [];
-  const shown = missing.slice(0, 5).map(({ from, to, line }) => `${from} and ${to} (line ${line})`);
-  const more = missing.length > 5 ? [countedInDigits(missing.length - 5, 'more pair')] : [];
-  return [{ kind: 'gap', source, warning: `${source}: has no time between ${listed([...shown, ...more])}` }];
+  const shown = missing.slice(0, 5).map(({ from, to, line }) => `between ${from} and ${to} (line ${line})`);
+  const more = missing.length > 5 ? [`for ${countedInDigits(missing.length - 5, 'more pair')}`] : [];
+  return [{ kind: 'gap', source, warning: `${source}: has no time ${[...shown, ...more].join(', nor ')}` }];
 }
