@@ -89,17 +89,29 @@ function cellsBelow(columns: readonly Field[], fields: readonly Field[]): readon
  * would then have too many cells, or a time in a column of other things, since somebody may only have padded the numbers.
  */
 export function singleSpacedCells({ header, rows }: HeadedRows, lineText: LineText): HeadedRows | undefined {
-  const restored = rows.map(({ line, cells }): Row => {
+  const rowNames = new Set(rows.map(({ cells }) => cells[0]));
+  const split = rows.map(({ line, cells }): Row => {
     const remaining = [...cells];
     const parts = lineText(line).trim().split(' ');
     // A cell in quotes may have spaces of its own.
     if (parts.filter((part) => part !== '').length !== cells.length) return { line, cells };
     return { line, cells: parts.map((part) => (part === '' ? '' : remaining.shift()!)) };
   });
-  const withoutBlanks = restored.filter(({ cells }) => !cells.includes(''));
+  const withoutBlanks = split.filter(({ cells }) => !cells.includes(''));
+
+  // In a pair list, a number is only padded if its spaces make it as wide as another in its column, with as many decimals.
+  const shapeOf = (cell = ''): string => cell.replace(/[\d ]/g, '0');
+  const shapes = header.cells.map((_, i) => new Set(withoutBlanks.map(({ cells }) => shapeOf(cells[i]))));
+  const isPadded = ({ cells }: Row): boolean => {
+    const column = cells.indexOf('');
+    const next = cells.findIndex((cell, i) => i > column && cell !== '');
+    if (column < 0 || !isTime(cells[next]) || rowNames.has(header.cells[column])) return false;
+    return shapes[column]?.has(shapeOf(' '.repeat(next - column) + cells[next])) ?? false;
+  };
+  const restored = split.map((row, i) => (isPadded(row) ? rows[i]! : row));
+
   const mayHaveTimes = header.cells.map(
-    (heading, i) =>
-      withoutBlanks.some(({ cells }) => isTime(cells[i])) || rows.some(({ cells }) => cells[0] === heading),
+    (heading, i) => withoutBlanks.some(({ cells }) => isTime(cells[i])) || rowNames.has(heading),
   );
   const fits = ({ cells }: Row): boolean =>
     !cells.includes('') ||

@@ -56,7 +56,7 @@ export function readPairList(given: readonly Row[], written: WrittenTable): Tabl
       ? lastCaptions(caption, { heading, column, isSpaceSeparated, pairs: found })
       : caption,
   );
-  const doubt = `the RTTs are read from ${name}, but another column has numbers too; give the right one the heading RTT`;
+  const doubt = `the RTTs are read from ${name}, but another column may hold them; give the right one the heading RTT`;
   return {
     pairs,
     captions,
@@ -188,7 +188,8 @@ function lastCaptions(whole: Caption, { heading, column, isSpaceSeparated, pairs
   if (!isSpaceSeparated || column > 2) return [aboveNames, own];
 
   // With spaces, the later words belong to this heading, unless each has a column of its own.
-  const hasOtherNumbers = pairs.some(({ cells }) => cells.length === heading.length && cells.slice(3).some(isTime));
+  const fitting = pairs.filter(({ cells }) => cells.length === heading.length);
+  const hasOtherNumbers = fitting.length > pairs.length / 2 && fitting.some(({ cells }) => cells.slice(3).some(isTime));
   if (!hasOtherNumbers) return [aboveNames, { ...own, text: heading.slice(2).join(' ') }];
   const laterHeadings: Caption = { ...whole, kind: 'remark', text: heading.slice(3).join(' ') };
   return namesShortUnit(ownCell) ? [aboveNames, own] : [aboveNames, own, laterHeadings];

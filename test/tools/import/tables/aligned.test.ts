@@ -104,3 +104,39 @@ test('the unit of a later column of numbers only causes a warning', () => {
     warnings: [expect.stringContaining('"jitter_us" mentions µs, but the numbers are read in ms')],
   });
 });
+
+test.each([
+  ['Average RTT', '30', '50 3', '40'],
+  ['Measured RTT', '30', '50 3 retries', '40'],
+  ['Measured RTT notes', '30', '50 3 retries', '40'],
+  ['Ping RTT', '30', '50 3 retries', '40'],
+  ['Network latency', '30', '50 3 retries', '40'],
+  ['Network latency', '30', '50 3', '40 2'],
+])('below %j, a number in a note is not taken for the RTT', (heading, a, b, c) => {
+  expect(importTable(`from to ${heading}\nm1 m2 ${a}\nm1 m3 ${b}\nm2 m3 ${c}`).rttsMs).toEqual(RTTS);
+});
+
+test.each([
+  'from to Average RTT loss\nm1 m2 30 0\nm1 m3 50 0\nm2 m3 40 1 (flaky)',
+  'from to Network latency\nm1 m2 30 0\nm1 m3 50 0\nm2 m3 40 1 (flaky)',
+  'from to Average RTT loss\nm1 m2 30 0 ok\nm1 m3 50 0 ok\nm2 m3 40 1 flaky',
+])('notes do not make the words of a heading pass for columns in %j', (table) => {
+  expect(() => importTable(table)).toThrow(/found (30 and 0|"Network" and "latency")/);
+});
+
+test('a blank RTT at the end of the first row does not give the packets', () => {
+  expect(importTable('from to sent rtt\nm1 m2 100\nm1 m3 100 50\nm2 m3 100 40').rttsMs).toEqual([0, 50, 40]);
+});
+
+test('a number that is padded to the width of its column follows no blank cell', () => {
+  const table = 'from to rtt retries\nm1 m2 30 1\nm1 m3 50 2\nm2 m3  9';
+  expect(importTable(table)).toMatchObject({ rttsMs: [30, 50, 9], warnings: [] });
+});
+
+test('a count after a blank cell is not taken for a padded time with decimals', () => {
+  expect(importTable('from to rtt sent\nm1 m2 30.0 100\nm1 m3  100\nm2 m3 40.0 100').rttsMs).toEqual([30, 0, 40]);
+});
+
+test('a note does not cut off a heading that names one-way delays', () => {
+  expect(importTable('from to one way delay notes\nm1 m2 15\nm1 m3 25 was 3 before\nm2 m3 20').rttsMs).toEqual(RTTS);
+});

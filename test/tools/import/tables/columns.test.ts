@@ -76,12 +76,26 @@ describe('a deviation', () => {
 
   test.each([
     ['the only column', pairList('from,to,rtt_jitter', ['1', '2', '3'])],
+    ['a column with a remark', pairList('from,to,RTT stddev (10 pings)', ['1', '2', '3'])],
     ['a matrix', 'stddev,m1,m2\nm1,-,2\nm2,2,-'],
   ])('is not used as %s', (_, table) => {
     expect(importTable(table)).toMatchObject({ rttsMs: [0, 0, 0], unused: [expect.stringContaining('a deviation')] });
   });
 
-  test.each(['RTT without jitter', 'RTT ± stddev'])('is not what the heading %j names', (heading) => {
+  test('is not what the corner SD-WAN names', () => {
+    expect(importTable('SD-WAN,m1,m2,m3\nm1,-,30,50\nm2,30,-,40\nm3,50,40,-').rttsMs).toEqual(RTTS);
+  });
+
+  test.each([
+    'RTT without jitter',
+    'RTT ± stddev',
+    'RTT avg/stddev',
+    'RTT over SD-WAN (ms)',
+    'rtt_sd_wan',
+    'RTT (std ping)',
+    'RTT (low jitter path)',
+    'RTT (low jitter)',
+  ])('is not what the heading %j names', (heading) => {
     expect(importTable(pairList(`from,to,${heading}`, ['30', '50', '40'])).rttsMs).toEqual(RTTS);
   });
 });
@@ -90,6 +104,8 @@ test.each([
   ['delay_ms,probes', ',100', '"delay_ms" and "probes"'],
   ['min,max', '29,33', '"min" and "max"'],
   ['mean,median', '30,30', '"mean" and "median"'],
+  ['avg_ms,round_trips', '30,100', '"avg_ms" and "round_trips"'],
+  ['median_ms,rtts', '30,100', '"median_ms" and "rtts"'],
   ['sent,jitter', '100,2', '"sent" and "jitter"'],
   ['result,stddev', ',2', '"result" and "stddev"'],
 ])('the columns %s are refused by name, since none is clearly the RTT', (headings, firstRow, names) => {
@@ -105,7 +121,9 @@ test('headings do not choose among numbers that decimal commas have split', () =
 test('a column that only the first row has chosen causes a warning', () => {
   expect(importTable('m1,m2,30,\nm1,m3,50,2\nm2,m3,40,3')).toMatchObject({
     rttsMs: RTTS,
-    warnings: [expect.stringMatching(/^rtt.csv:1: .* the column that begins with 30, but another column has numbers/)],
+    warnings: [
+      expect.stringMatching(/^rtt.csv:1: .* the column whose first value is 30, but another column may hold them/),
+    ],
   });
 });
 
@@ -116,4 +134,22 @@ test.each(['time', 'min'])('the column %s is read if the column of RTTs is empty
 test('import names the column only if there was a choice', () => {
   expect(importCase('first-row-empty.csv').reading).toContain('; column "rtt_ms"');
   expect(importCase('pairs-status.txt').reading).not.toContain('column');
+});
+
+test.each([
+  ['duration_ms,ping', '', ''],
+  ['duration_ms,rtt_ms', '', ''],
+  ['duration_ms,rtt', 'ok', 'ok'],
+  ['measurement,expected_rtt', '', '45'],
+  ['actual,target latency', '', '45'],
+  ['elapsed,round trips', '', '3'],
+])('of the columns %s, the first is read if the second has only %j and %j', (headings, usual, second) => {
+  const table = pairList(`from,to,${headings}`, [`30,${usual}`, `50,${second}`, `40,${usual}`]);
+  expect(importTable(table).rttsMs).toEqual(RTTS);
+});
+
+test('a column of unknown meaning beside an empty column of RTTs causes a warning', () => {
+  expect(importTable(pairList('from,to,tries,rtt', ['30,', '50,', '40,'])).warnings).toEqual([
+    expect.stringContaining('read from column "tries", but another column may hold them'),
+  ]);
 });

@@ -83,7 +83,17 @@ function filesOf(drawn: Choices): DrawnFiles {
   const ends = members.flatMap((_, a) => members.slice(a + 1).map((_other, i) => `${a} ${a + 1 + i}`));
   const rttsMs = ends.map((_, i) => (i === drawn.missingPair ? 0 : drawn.rtts[i]!));
   const rttMs = (a: number, b: number): number => rttsMs[ends.indexOf(`${Math.min(a, b)} ${Math.max(a, b)}`)] ?? 0;
-  const cell = (a: number, b: number): string => (a === b ? drawn.diagonal : `${rttMs(a, b) || drawn.missing}`);
+  // Between single spaces, a blank and a number look like a padded RTT if another RTT has one digit more.
+  const afterBlank = drawn.layout.includes('pairs') ? drawn.others[drawn.rttPosition]?.cell(0) : undefined;
+  const looksPadded = drawn.style === 'single spaces' && rttsMs.some((ms) => `${ms}`.length - 1 === afterBlank?.length);
+  // Likewise, short rows below "hosts_up rtt" look like those without a note below "Measured RTT".
+  const looksLikeNotes =
+    drawn.style === 'single spaces' &&
+    drawn.layout.includes('pairs') &&
+    afterBlank === undefined &&
+    drawn.others.some(({ isCandidate }) => isCandidate);
+  const missing = (looksPadded || looksLikeNotes) && drawn.missing === '' ? '-' : drawn.missing;
+  const cell = (a: number, b: number): string => (a === b ? drawn.diagonal : `${rttMs(a, b) || missing}`);
 
   const isPairList = drawn.layout.includes('pairs');
   const rows = isPairList ? pairRows(drawn, { members, cell, rttMs }) : matrixRows(drawn, { members, cell, rttMs });
