@@ -11,7 +11,15 @@ import type { Row } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
 import { isRankHeading } from './percentiles.js';
 import { TableError } from './table-rows.js';
-import { headingWords, isMissing, isTime, namesDeviation, namesShortUnit, otherUnitIn, unitOfCell } from './times.js';
+import {
+  headingWords,
+  isMissing,
+  isTime,
+  mentionsDeviation,
+  namesDeviation,
+  otherUnitIn,
+  unitOfCell,
+} from './times.js';
 
 /** The column that is read. */
 export interface TimeColumn {
@@ -52,14 +60,15 @@ export function timeColumn(pairs: readonly Row[], header: Row | undefined, isSpa
   const candidates = candidatesAmong(columns, isHeaded);
   const choice: Choice = { headed: isHeaded ? columns : [], candidates, isHeaded, isSpaceSeparated };
   const chosen = RULES.map((rule) => rule(choice)).find(({ length }) => length === 1)?.[0];
-  if (chosen === undefined) throw undecided(candidates, isHeaded ? header : undefined, pairs[0]!);
+  const isPlainDelay = (column: Column): boolean => namesDelay(column) && !mentionsDeviation(column.heading);
+  if (chosen === undefined || (mentionsDeviation(chosen.heading) && candidates.some(isPlainDelay))) {
+    throw undecided(candidates, isHeaded ? header : undefined, pairs[0]!);
+  }
 
   // Describe the choice.
   const others = columns.filter((column) => column !== chosen);
   const isRival = (other: Column): boolean =>
-    other.hasTimes
-      ? namesDelay(other) || !(startsWithTime(other) || isRuledOut(other))
-      : isHeaded && namesRtt(other) && !namesShortUnit(chosen.heading);
+    other.hasTimes ? namesDelay(other) || !(startsWithTime(other) || isRuledOut(other)) : isHeaded && namesRtt(other);
   const isDoubtful = !namesDelay(chosen) && !isRuledOut(chosen) && others.some(isRival);
   const name =
     isHeaded && chosen.heading !== ''

@@ -113,6 +113,23 @@ test.each([
   expect(() => importTable(table)).toThrow(`rtt.csv:1: expected one column of RTTs, found ${names}`);
 });
 
+test.each(['rtt_std_24h', 'avg_rtt_jitter_5m'])('the column %s is a deviation, and loses to the latency', (heading) => {
+  expect(importTable(pairList(`from,to,latency_ms,${heading}`, ['30,1', '50,2', '40,3'])).rttsMs).toEqual(RTTS);
+});
+
+test.each(['RTT std (10 pings)', 'round trip jitter (last hour)'])(
+  'the column %j may be a deviation, so it is refused beside a latency',
+  (heading) => {
+    const table = pairList(`from,to,latency_ms,${heading}`, ['30,1', '50,2', '40,3']);
+    expect(() => importTable(table)).toThrow(`expected one column of RTTs, found "latency_ms" and "${heading}"`);
+  },
+);
+
+test('another column is never read in silence beside an empty column of RTTs', () => {
+  const { warnings } = importTable(pairList('from,to,timeout_ms,rtt_ms', ['30,', '50,', '40,']));
+  expect(warnings).toEqual([expect.stringMatching(/column "timeout_ms", but another column may hold them/)]);
+});
+
 test('headings do not choose among numbers that decimal commas have split', () => {
   const table = pairList('from,to,rtt,rtt_max', ['30,5,33,5', '50,5,55,5', '40,5,44,5']);
   expect(() => importTable(table)).toThrow('expected one time for two members, found 30 and 5 and 33 and 5');
