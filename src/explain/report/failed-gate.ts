@@ -17,6 +17,8 @@ import { assertionAnswer } from './assertion-answer.js';
 import type { Headline } from './section.js';
 import { analysisOf, type SweptScenario } from './swept-scenario.js';
 
+const FULL_DATABASE_NOTE = 'That will not help if the database is still full: it exceeded its quota during the run.';
+
 /** Undefined if no assertion fails. */
 export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
   const { cells, assertions = [] } = swept;
@@ -43,8 +45,8 @@ function uncheckedHint({ metric }: Assertion, run: CellResult): string {
   if (missed?.isPreempted) return '';
   if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
 
-  // The metric is a lower bound, or the run ended before it was measured. With a full database, a longer run would not help.
-  if (run.metrics['quota_reached']?.value) return 'The database exceeded its quota, so etcd refused writes.';
+  // The metric is a lower bound, or the run ended before it was measured.
   const found = run.metrics[metric];
-  return found === undefined ? LONGER_RUN_HINT : finishingHint([estimateOf([run], { metric, unit: found.unit })]);
+  const hint = found === undefined ? LONGER_RUN_HINT : finishingHint([estimateOf([run], { metric, unit: found.unit })]);
+  return sentences(hint, run.metrics['quota_reached']?.value ? FULL_DATABASE_NOTE : '');
 }

@@ -120,8 +120,7 @@ expect: [no_writes < 3s]`,
       '--replications',
       '2',
     );
-    expect(text).toContain('The database exceeded its quota');
-    expect(text).not.toContain(LONGER_RUN);
+    expect(text).toContain('That will not help if the database is still full');
   });
 
   test('advises more writes, and no longer run, if too few were sent to see an outage', async () => {
