@@ -12,7 +12,7 @@ import { exceeds, slicesIn } from './damage.js';
 import type { Step } from './plan.js';
 
 /** The window after a step reaches to the first step that is due at least this much later. */
-const MIN_WINDOW_US = 5_000_000;
+export const MIN_WINDOW_US = 5_000_000;
 /** A rise must show in each of this many parts of a window, so that a few outliers are not taken for a higher level. */
 const PARTS = 4;
 const MIN_REQUESTS_PER_PART = 5;

@@ -145,3 +145,15 @@ test('a step is not said to happen during the crash of a member that has been re
   );
   expect(steps.map(({ during }) => during)).toEqual([[], [0], []]);
 });
+
+test("a higher latency that outlasts a step's other damage is reported too", () => {
+  const { steps } = stepByStep(
+    withSteps(
+      '30/s',
+      '{ at: 10s, action: pause, target: m2, for: 12s }',
+      '{ at: 10s, action: egress-delay, target: m1, delay: 20ms, for: 20s }',
+      '{ at: 45s, action: compact, target: m3 }',
+    ),
+  );
+  expect(steps[0]!.adds.find(({ measure }) => measure.kind === 'latency')?.measure.window.toUs).toBe(30e6);
+});
