@@ -25,6 +25,7 @@ import { type DatabaseFile, openingTimeUs } from './database/database-file.js';
 import type { LeaseRenewals } from './lease-renewals.js';
 import type { Proposal, Proposals } from './proposals.js';
 import { growthOf, type Quota } from './quota.js';
+import { ETCD_RELEASES, patchOf } from './release.js';
 import type { StepReporter } from './step-reporter.js';
 import { type Lessor, type MvccStore, type StoreSnapshot, type WatchHub, withHeader } from './storage/index.js';
 
@@ -83,6 +84,7 @@ export interface CommittedBatch {
 export const SLOW_APPLY_US = 100_000;
 /** An index of this many keys adds nothing to `CpuCosts.applyUs`. */
 const CACHED_KEYS = 1024;
+const NO_ENTRIES: readonly Entry[] = [];
 
 /**
  * Applies committed entries to the store, in order, batch by batch.
@@ -100,18 +102,27 @@ export class Applier {
   private owner!: ApplierOwner;
   private receivers!: OutcomeReceivers;
   private startedUs = 0;
+  /** Whether the backend is committed after each revocation of a lease. */
+  private readonly commitsRevocations: boolean;
+  /** The current *part* of the current batch: all its entries, or those up to the next revocation if a commit follows that. */
+  private part: readonly Entry[] = NO_ENTRIES;
+  /** The entries of the current batch after that part. */
+  private laterEntries: readonly Entry[] = NO_ENTRIES;
   /** How long the entry that is being applied has taken. */
   private entryUs = 0;
-  /** Keys that the current batch changes beyond one for each entry. */
+  /** Keys that the current part changes beyond one for each entry. */
   private extraKeys = 0;
-  /** The payload of the current batch, without entries that the database has already. */
-  private batchBytes = 0;
-  /** The mean CPU time per entry of the current batch. */
+  /** The payload of the current part, without entries that the database has already. */
+  private partBytes = 0;
+  /** The mean CPU time per entry of the current part. */
   private meanEntryUs = 0;
   private readonly onWorked = (batch: CommittedBatch): void => this.apply(batch);
 
   constructor(parts: ApplierParts) {
+    const { config, decisions } = parts;
     this.parts = parts;
+    this.commitsRevocations =
+      decisions.commitsRevocations && patchOf(config) >= ETCD_RELEASES[config.version].commitsRevocationsSince;
   }
 
   /** To be called before the first `add`. */
@@ -153,34 +164,56 @@ export class Applier {
     if (batch === undefined || (batch.snapshot !== undefined && !batch.onDisk)) return;
     this.queue.shift();
     this.current = batch;
+    this.startPart(batch, batch.entries);
+  }
+
+  /**
+   * A revocation is committed before anything else is applied, so it ends a part of its batch.
+   *
+   * Model: only the revocation of a lease makes the backend commit at once. Real etcd also does so after it removes a member, disarms
+   * an alarm, or deletes a user or a role. It answers a revocation after the commit, whereas the model answers just before it.
+   */
+  private startPart(batch: CommittedBatch, entries: readonly Entry[]): void {
+    const count = this.commitsRevocations ? entries.findIndex(this.revokesLease) + 1 : 0;
+    this.part = count === 0 ? entries : entries.slice(0, count);
+    this.laterEntries = count === 0 ? NO_ENTRIES : entries.slice(count);
     this.startedUs = this.parts.simulator.nowUs;
     if (this.parts.backend.locked) this.workLater(batch);
     else this.work(batch);
   }
 
+  private readonly revokesLease = ({ index, data }: Entry): boolean => {
+    const command = (data as Proposal | undefined)?.command;
+    return command?.kind === 'lease-revoke' && index > this.parts.file.appliedIndex;
+  };
+
   private workLater(batch: CommittedBatch): void {
     this.parts.backend.whenFree(() => this.work(batch));
   }
 
-  /** Spends the CPU time of a batch, and then applies the batch. */
+  /** Spends the CPU time of a batch's current part, and then applies that part. */
   private work(batch: CommittedBatch): void {
     const { program, config, store, file } = this.parts;
-    const { entries } = batch;
-    const state = batch.snapshot?.data as StateSnapshot | undefined;
+    const entries = this.part;
+    const state = this.snapshotToInstall(batch)?.data as StateSnapshot | undefined;
     const openingUs = state === undefined ? 0 : openingTimeUs(state.file, config.cpu);
     this.extraKeys = this.countExtraKeys(entries);
     // A member that replays its log only decodes the entries that its database has already. etcd: consistent index.
     const isReplay = entries.length > 0 && entries[0]!.index <= file.appliedIndex;
     const stored = isReplay ? entries.filter(({ index }) => index > file.appliedIndex) : entries;
-    this.batchBytes = totalPayloadBytes(stored);
+    this.partBytes = totalPayloadBytes(stored);
     // An entry costs more with its size, and with each doubling of the number of keys beyond `CACHED_KEYS`.
     const { applyUs, indexUs, entryByteUs, changeUs } = config.cpu;
     const doublings = Math.max(Math.clz32(CACHED_KEYS) - Math.clz32(store.keys), 0);
     const count = Math.max(entries.length, 1);
-    this.meanEntryUs =
-      applyUs + indexUs * doublings * (stored.length / count) + (entryByteUs * this.batchBytes) / count;
+    this.meanEntryUs = applyUs + indexUs * doublings * (stored.length / count) + (entryByteUs * this.partBytes) / count;
     const ownUs = this.meanEntryUs * entries.length + changeUs * this.extraKeys;
     program.run(ownUs + openingUs, this.onWorked, batch);
+  }
+
+  /** A batch's snapshot comes before its first part. */
+  private snapshotToInstall({ snapshot, entries }: CommittedBatch): Snapshot | undefined {
+    return this.part[0] === entries[0] ? snapshot : undefined;
   }
 
   /** How many keys these entries change beyond one each. */
@@ -197,23 +230,32 @@ export class Applier {
 
   private apply(batch: CommittedBatch): void {
     const { simulator, metrics, decisions, backend } = this.parts;
-    if (batch.snapshot !== undefined) {
-      if (decisions.installsData()) this.install(batch.snapshot);
-      this.appliedIndex = batch.snapshot.index;
-      this.owner.installed(batch.snapshot);
+    const entries = this.part;
+    const snapshot = this.snapshotToInstall(batch);
+    if (snapshot !== undefined) {
+      if (decisions.installsData()) this.install(snapshot);
+      this.appliedIndex = snapshot.index;
+      this.owner.installed(snapshot);
     }
-    const ownUs = this.meanEntryUs * batch.entries.length;
+    const ownUs = this.meanEntryUs * entries.length;
     const stalledUs = Math.max(simulator.nowUs - this.startedUs - ownUs, 0);
     // etcd times each entry. Whatever else the batch has taken, such as a wait for the lock, counts for its first entry.
     this.entryUs = this.meanEntryUs + stalledUs;
-    const { entries } = batch;
+    const endsInRevocation = this.commitsRevocations && entries.length > 0 && this.revokesLease(entries.at(-1)!);
+    const revokedBefore = metrics.leasesRevoked.value;
     for (let i = 0; i < entries.length; i++) {
       this.applyEntry(entries[i]!);
       this.entryUs = this.meanEntryUs;
     }
-    backend.add(entries.length + this.extraKeys, this.batchBytes);
+    // A repeated revocation finds no lease, and so deletes nothing.
+    const hasRevoked = endsInRevocation && metrics.leasesRevoked.value > revokedBefore;
+    backend.add(entries.length + this.extraKeys, this.partBytes, hasRevoked);
     metrics.proposalsApplied.value = this.appliedIndex;
     if (stalledUs > SLOW_APPLY_US) metrics.slowApply.add();
+    if (this.laterEntries.length > 0) {
+      this.startPart(batch, this.laterEntries);
+      return;
+    }
     batch.applied = true;
     this.owner.applied();
     this.written();

@@ -36,6 +36,8 @@ export class Backend {
   /** How many entries have been applied since the last commit. */
   private pendingEntries = 0;
   private pendingBytes = 0;
+  /** Whether those entries have deleted something from the file, which etcd commits at once. */
+  private hasPendingDeletion = false;
   /** A commit or maintenance holds the locks. */
   locked = false;
   private isTimerScheduled = false;
@@ -132,18 +134,19 @@ export class Backend {
     for (const then of waiting) then();
   }
 
-  /** Entries of `bytes` in total have been applied. */
-  add(entries: number, bytes: number): void {
+  /** Entries of `bytes` in total have been applied. @param hasDeletion whether they have to be committed at once */
+  add(entries: number, bytes: number, hasDeletion = false): void {
+    this.hasPendingDeletion ||= hasDeletion;
     this.pendingEntries += entries;
     this.pendingBytes += bytes;
     if (!this.locked) this.commitWhenDue();
   }
 
-  /** Commits at once if the batch limit is reached, and otherwise at the end of the batch interval. */
+  /** Commits at once after a deletion or if the batch limit is reached, and otherwise at the end of the batch interval. */
   private commitWhenDue(): void {
     const { simulator, config } = this.parts;
     const { backendBatchLimit, backendBatchIntervalUs: intervalUs } = config.raft;
-    if (this.pendingEntries >= backendBatchLimit) this.commit();
+    if (this.hasPendingDeletion || this.pendingEntries >= backendBatchLimit) this.commit();
     else if (this.pendingEntries > 0 && !this.isTimerScheduled) {
       this.isTimerScheduled = true;
       simulator.schedule(intervalUs - ((simulator.nowUs - this.timerSetUs) % intervalUs), this.onTimer, undefined);
@@ -156,6 +159,7 @@ export class Backend {
     this.bytes = this.pendingBytes + (PAGES_PER_COMMIT + rewrittenPages) * PAGE_BYTES;
     const writingUs = this.parts.config.cpu.commitByteUs * this.pendingBytes;
     this.pendingEntries = 0;
+    this.hasPendingDeletion = false;
     this.pendingBytes = 0;
     this.locked = true;
     this.startedUs = this.parts.simulator.nowUs;

@@ -92,6 +92,9 @@ export class LeaseKeeper {
    * Proposes the revocations, with at most `pendingRevokes` in flight. If the member no longer leads when it proposes one, Raft
    * forwards the revocation to the new leader, which does not check it.
    *
+   * Model: expired leases are revoked in the order of their expiry. Real etcd proposes them concurrently, so the oldest may come late
+   * in its batch. On a slow disk, the latest lease therefore ends a few commits too early.
+   *
    * @param immediateCount how many of the first batch are proposed without delay
    */
   private revoke(expired: readonly number[], immediateCount: number): void {

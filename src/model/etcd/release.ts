@@ -70,6 +70,11 @@ export interface EtcdRelease {
    * Source: pull requests 21641, 21667 and 21669.
    */
   readonly addsWithQuorumSince: number;
+  /**
+   * Since when the backend is committed after each revocation of a lease, as after anything that deletes from the database file.
+   * Source: pull request 17230; backend/batch_tx.go (pendingDeleteOperations).
+   */
+  readonly commitsRevocationsSince: number;
 }
 
 const V3_4: EtcdRelease = {
@@ -90,6 +95,7 @@ const V3_4: EtcdRelease = {
   lingersUs: 0,
   compactsByTickerIn: [],
   addsWithQuorumSince: Number.POSITIVE_INFINITY,
+  commitsRevocationsSince: 30,
 };
 
 const V3_5: EtcdRelease = {
@@ -103,6 +109,7 @@ const V3_5: EtcdRelease = {
   lingersUs: 1_000_000,
   compactsByTickerIn: [16, 17, 18],
   addsWithQuorumSince: 30,
+  commitsRevocationsSince: 12,
 };
 
 const V3_6: EtcdRelease = {
@@ -117,6 +124,7 @@ const V3_6: EtcdRelease = {
   namesDeadlinesSince: 0,
   compactsByTickerIn: [],
   addsWithQuorumSince: 11,
+  commitsRevocationsSince: 0,
   storesMembers: true,
   logCompactionCount: 100,
 };
