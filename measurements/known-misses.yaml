@@ -234,3 +234,16 @@
     same odds for all releases. In Debian's build of 3.4.23 the messages won less often, so fewer healthy leases were revoked.
   expected:
     leases_revoked_early_ttl15, lease-leader-paused, 3.6.14, 3.4.23: 3.25
+
+- suite: lease-expiry
+  cause: Real etcd proposes the revocations of one check concurrently, so the oldest lease can be revoked late in its batch. The model
+    revokes the oldest first.
+  expected:
+    latest expiry, steady: 0.54
+
+- suite: lease-expiry
+  cause: If leases expire twice as fast as etcd can revoke them, more requests time out in the model than on real members, and the
+    successful writes are faster. The two trials had 64 and 526 errors. The cause is not known.
+  expected:
+    write, median, overload: 3620
+    errors, overload: 803

@@ -10,6 +10,7 @@ import { latency } from './suites/latency.js';
 import { leaderAware } from './suites/leader-aware.js';
 import { leaderKill } from './suites/leader-kill.js';
 import { leaderTransfer } from './suites/leader-transfer.js';
+import { leaseExpiry } from './suites/lease-expiry.js';
 import { links } from './suites/links.js';
 import { loadedEpisodes } from './suites/loaded-episodes.js';
 import { memory } from './suites/memory.js';
@@ -54,6 +55,7 @@ export const suites: readonly AnySuite[] = [
   loadedEpisodes,
   operations,
   memory,
+  leaseExpiry,
   published,
   raftPaper,
   availsim,
