@@ -237,13 +237,14 @@
 
 - suite: lease-expiry
   cause: Real etcd proposes the revocations of one check concurrently, so the oldest lease can be revoked late in its batch. The model
-    revokes the oldest first.
+    revokes the oldest first, which is the probable cause.
   expected:
     latest expiry, steady: 0.54
 
 - suite: lease-expiry
   cause: If leases expire twice as fast as etcd can revoke them, more requests time out in the model than on real members, and the
-    successful writes are faster. The two trials had 64 and 526 errors. The cause is not known.
+    successful writes are faster. The model ends in an outage of 25 s, which one of the two trials, with 64 errors, cannot
+    have had. The other had 526 errors. The cause is not known.
   expected:
     write, median, overload: 3620
     errors, overload: 803

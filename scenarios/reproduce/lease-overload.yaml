@@ -5,7 +5,7 @@
 name: lease-overload
 description: >
   For 30 s, 100 keys per second get a lease of their own, which nobody renews. With two flushes of 10 ms per revocation, etcd can
-  revoke only 50 per second. Writes queue behind the revocations until they time out, and still do long after the last grant.
+  revoke only 50 per second. Writes queue behind the revocations, and some time out.
 
 seed: 1
 
