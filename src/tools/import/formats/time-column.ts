@@ -60,8 +60,9 @@ export function timeColumn(pairs: readonly Row[], header: Row | undefined, isSpa
   const candidates = candidatesAmong(columns, isHeaded);
   const choice: Choice = { headed: isHeaded ? columns : [], candidates, isHeaded, isSpaceSeparated };
   const chosen = RULES.map((rule) => rule(choice)).find(({ length }) => length === 1)?.[0];
-  const isPlainDelay = (column: Column): boolean => namesDelay(column) && !mentionsDeviation(column.heading);
-  if (chosen === undefined || (mentionsDeviation(chosen.heading) && candidates.some(isPlainDelay))) {
+  const isOtherDelay = ({ heading }: Column): boolean =>
+    [DELAY_WORD, MAY_NAME_DELAY].some((word) => word.test(headingWords(heading))) && !mentionsDeviation(heading);
+  if (chosen === undefined || (mentionsDeviation(chosen.heading) && candidates.some(isOtherDelay))) {
     throw undecided(candidates, isHeaded ? header : undefined, pairs[0]!);
   }
 

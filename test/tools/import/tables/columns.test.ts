@@ -125,6 +125,23 @@ test.each(['RTT std (10 pings)', 'round trip jitter (last hour)'])(
   },
 );
 
+test.each(['rtt_min,RTT std (10 pings)', 'rtt_p95,rtt_sd_weekly', 'min_ms,rtt_std_1w'])(
+  'the columns %s are refused, although the first is no typical delay',
+  (headings) => {
+    const table = pairList(`from,to,${headings}`, ['30,1', '50,2', '40,3']);
+    expect(() => importTable(table)).toThrow('expected one column of RTTs');
+  },
+);
+
+test.each([
+  'RTT over SD-WAN (ms),Latency SLA (ms)',
+  'RTT without jitter,delay',
+  'RTT (std ping),sent',
+  'Mean RTT (SD),ping',
+])('of the columns %s, the first is the RTT and no deviation', (headings) => {
+  expect(importTable(pairList(`from,to,${headings}`, ['30,1', '50,2', '40,3'])).rttsMs).toEqual(RTTS);
+});
+
 test('another column is never read in silence beside an empty column of RTTs', () => {
   const { warnings } = importTable(pairList('from,to,timeout_ms,rtt_ms', ['30,', '50,', '40,']));
   expect(warnings).toEqual([expect.stringMatching(/column "timeout_ms", but another column may hold them/)]);
