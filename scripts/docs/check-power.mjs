@@ -44,6 +44,7 @@ export function measuredWith(mutantsVersion, { version, repeated }) {
   const gone =
     repeated.gone === 0
       ? ''
-      : ` The other ${repeated.gone} can no longer be made, since their source lines have changed.`;
-  return `${measured}\nWith ${repeated.version}, only the found changes were repeated, and ${repeated.found} were found again.${gone}`;
+      : ` Another ${repeated.gone} can no longer be made, since their source lines have changed.`;
+  const lost = (repeated.lost ?? []).map((reason) => ` One was lost: ${reason}.`).join('');
+  return `${measured}\nWith ${repeated.version}, only the found changes were repeated, and ${repeated.found} were found again.${lost}${gone}`;
 }

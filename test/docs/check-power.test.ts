@@ -28,5 +28,7 @@ test('the table keeps the version of its last full measurement, and says what a 
   expect(measuredWith('2.1.0', { version: '2.0.0', repeated })).toMatch(
     /last full measurement, with 2\.0\.0\.\nWith 2\.1\.0, only the found changes .* 94 .* 2 can no longer/,
   );
+  const withLoss = { version: '2.0.0', repeated: { ...repeated, lost: ['it is merely slow'] } };
+  expect(measuredWith('2.1.0', withLoss)).toContain('One was lost: it is merely slow.');
   expect(measuredWith('2.0.0', { version: '2.0.0' })).not.toContain('repeated');
 });
