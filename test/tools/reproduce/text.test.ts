@@ -64,6 +64,7 @@ describe('the stored results of reproduce', () => {
       'failures trial',
       'kubernetes-1-34 15ms',
       'kubernetes-1-34 45ms',
+      'lease-expiry load',
       expect.stringMatching(/^memory /),
       'verify trial',
     ]);
