@@ -16,10 +16,10 @@
   expected:
     list_latency_median, leader-loses-power: 37
     list_latency_median, leader-stopped: 39.4
-    list_latency_median, leader-without-peers: 29.1
+    list_latency_median, leader-without-peers: 29
     list_latency_median, link-cut: 30.8
-    list_latency_median, stacked-local-crash: 43.4
-    list_latency_median, stacked-local-pause: 46.5
+    list_latency_median, stacked-local-crash: 43.5
+    list_latency_median, stacked-local-pause: 46.6
     update_latency_median, leader-loses-power: 15.8
     update_latency_median, leader-stopped: 15.9
     update_latency_median, leader-without-peers: 16.1
@@ -239,7 +239,7 @@
   cause: Real etcd proposes the revocations of one check concurrently, so the oldest lease can be revoked late in its batch. The model
     revokes the oldest first, which is the probable cause.
   expected:
-    latest expiry, steady: 0.54
+    latest expiry, steady: 0.541
 
 - suite: lease-expiry
   cause: If leases expire twice as fast as etcd can revoke them, more requests time out in the model than on real members, and the
