@@ -4,8 +4,3 @@ export const MUTATIONS = { command: 'node scripts/mutation/score.mjs', size: 200
 
 /** The search was not developed with these seeds. */
 export const MUTANTS = { command: 'node scripts/mutation/seeded-bugs.mjs', seeds: ['7201', '7202', '7203'] };
-
-/** The changes that the last full measurement found and today's search does not, with the reason. Empty it after a full measurement. */
-export const KNOWN_LOSSES = {
-  '0c37e48b': 'a leader that drops concurrent proposals is now reported only as a slow recovery',
-};
