@@ -34,8 +34,9 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     ['a distant etcd', { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
   ])('has about the same calls and latency at the start as 30 s later, with %s', (_, set) => {
     // In 3 s, chance decides how many updates conflict and which calls round robin sends to the leader, so runs are pooled.
-    // With Services, the conflicts vary most.
-    const replications = 'workload.services' in set ? [0, 1, 2, 3] : [0, 1];
+    // With Services, the conflicts vary most. With 1.20, the ratio of the medians varies by about 0.1 between pairs of runs.
+    const count = 'workload.version' in set ? 16 : 'workload.services' in set ? 4 : 2;
+    const replications = Array.from({ length: count }, (_, replication) => replication);
     const runs = replications.map((replication) => run(set, replication));
     const [first, later] = [runs.flatMap(({ sentIn }) => sentIn(0, 3)), runs.flatMap(({ sentIn }) => sentIn(30, 33))];
     for (const kind of new Set([...first, ...later].map((call) => call.kind))) {
