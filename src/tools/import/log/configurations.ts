@@ -51,7 +51,8 @@ interface ProcessLog {
 function processesIn({ events, timesSec }: MemberLog): readonly ProcessLog[] {
   const groups: LogEvent[][] = [[]];
   for (const event of events) {
-    if (event.kind === 'started') groups.push([]);
+    // If several members' lines are mixed without prefixes, a member's log lacks `started`.
+    if (event.kind === 'started' || event.kind === 'restarting') groups.push([]);
     groups.at(-1)!.push(event);
   }
   return groups.map((own, i) => ({
