@@ -9,7 +9,7 @@
 import type { ImportedSources } from '../imported.js';
 import { type Actor, namesWithRole } from '../log/cast.js';
 import type { LogEpisode } from '../log/episodes.js';
-import { firstIn, type Logged, type Search } from '../log/events.js';
+import { type Events, firstIn, type Logged, type Search } from '../log/events.js';
 import { inputsOfKind, isInMemberList, type MemberStatus } from '../parsed-input.js';
 import { countBasis } from '../roster.js';
 import { failedChecks, nameAt } from './failed-checks.js';
@@ -143,10 +143,13 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     !hasLiveEvidence &&
     ((lacksMajority && isAbsenceConfirmed) || (isSizeKnown && !search && leaderless.length > size / 2));
   // A member names its leader for a while after the quorum is gone. Only a health check proves one.
+  const inactiveCount = inactivePeers(events, logged).filter(
+    (name) => !absent.has(name) && !nonVoters.has(name),
+  ).length;
   const isDoubtful = hasLiveEvidence
     ? healthy.length === 0 && spare - leaderless.length < 0
     : !leader ||
-      (!isSizeKnown && absentCount > 0) ||
+      (isSizeKnown ? inactiveCount > spare : absentCount + inactiveCount > 0) ||
       ofVoters.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
   return {
     quorum: isLost ? 'lost' : isDoubtful || leaders.length > 1 ? 'unknown' : 'held',
@@ -243,6 +246,19 @@ function loggedLeader(
   return doubts.some(({ atSec, member = '' }) => atSec > last.atSec && !absent.has(member) && !nonVoters.has(member))
     ? undefined
     : leader;
+}
+
+/**
+ * The peers to which a leader has lost its connection, and which no line shows connected since. After a peer's orderly shutdown,
+ * nothing else in the leader's log may show that it is gone.
+ */
+function inactivePeers(events: Events, leader: string | undefined): readonly string[] {
+  if (leader === undefined) return [];
+  // Of the lines about a lost peer, only this one has a counterpart for the peer's return.
+  const losses = events.by(leader, 'peer-lost').filter(({ message }) => message.includes('became inactive'));
+  const isBack = ({ other, atSec }: Logged): boolean =>
+    [events.about(other, 'peer-back'), events.by(other, 'peer-back')].some((lines) => firstIn(lines, atSec));
+  return [...new Set(losses.filter((loss) => !isBack(loss)).flatMap(({ other }) => other ?? []))];
 }
 
 function alarmsOf(sources: ImportedSources): DiagnosedCluster['alarms'] {
