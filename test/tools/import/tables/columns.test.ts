@@ -113,9 +113,12 @@ test.each([
   expect(() => importTable(table)).toThrow(`rtt.csv:1: expected one column of RTTs, found ${names}`);
 });
 
-test.each(['rtt_std_24h', 'avg_rtt_jitter_5m'])('the column %s is a deviation, and loses to the latency', (heading) => {
-  expect(importTable(pairList(`from,to,latency_ms,${heading}`, ['30,1', '50,2', '40,3'])).rttsMs).toEqual(RTTS);
-});
+test.each(['rtt_std_24h', 'rtt_std_1w', 'avg_rtt_jitter_5m'])(
+  'the column %s is a deviation, and loses to the latency',
+  (heading) => {
+    expect(importTable(pairList(`from,to,latency_ms,${heading}`, ['30,1', '50,2', '40,3'])).rttsMs).toEqual(RTTS);
+  },
+);
 
 test.each(['RTT std (10 pings)', 'round trip jitter (last hour)'])(
   'the column %j may be a deviation, so it is refused beside a latency',
