@@ -2,22 +2,27 @@
 //
 // The *journal* has one row for each change of that measurement. A change is *lost* if the journal lists it as found, but its search
 // now ends in any other way. A change is *gone* if its line of the model has been edited since, so that it cannot be made any more.
+// A *known loss* is a change whose search is expected to pass (known-losses.mjs).
 
 /**
  * @param {{ id: string, result: string }[]} rows the rows of the journal to repeat
  * @param changes every change that can be made to the present source
  * @param search makes a change, runs a default search, and resolves to an object with its `result`
- * @returns the ids of the changes, by outcome
+ * @param {Record<string, string>} knownLosses the reason for each known loss, by id
+ * @returns the ids of the changes by outcome, and in `surprises` a sentence for each outcome that was not expected
  */
-export async function repeatFound(rows, { changes, search, print }) {
+export async function repeatFound(rows, { changes, search, knownLosses, print }) {
   const ids = rows.filter(({ result }) => result === 'found').map(({ id }) => id);
-  const outcomes = { found: [], lost: [], gone: [] };
+  const outcomes = { found: [], lost: [], gone: [], surprises: [] };
   for (const [i, id] of ids.entries()) {
     const change = changes.find((each) => each.id === id);
     const { result } = change === undefined ? { result: 'gone' } : await search(change);
     print(`${i + 1}/${ids.length} ${id} ${result}`);
     // A crash is no find, since a broken build makes every search crash.
     outcomes[result === 'found' || result === 'gone' ? result : 'lost'].push(id);
+    const expected = id in knownLosses ? 'survived' : 'found';
+    if (result !== expected && result !== 'gone')
+      outcomes.surprises.push(`${id}: expected "${expected}", got "${result}"`);
   }
   return outcomes;
 }

@@ -16,10 +16,23 @@ test('only found changes are repeated, and one that now survives or crashes is l
   const rows = cases.map(({ id, before }) => ({ id, result: before }));
   const changes = cases.filter(({ now }) => now !== undefined);
   const search = async ({ now }: { readonly now: string }) => ({ result: now });
-  expect(await repeatFound(rows, { changes, search, print: () => {} })).toEqual({
+  expect(await repeatFound(rows, { changes, search, knownLosses: {}, print: () => {} })).toEqual({
     found: ['kept'],
     lost: ['survives', 'crashes'],
     gone: ['edited'],
+    surprises: ['survives: expected "found", got "survived"', 'crashes: expected "found", got "crashed"'],
+  });
+});
+
+test.each([
+  ['survived', []],
+  ['crashed', ['slow: expected "survived", got "crashed"']],
+  ['found', ['slow: expected "survived", got "found"']],
+])('a known loss excuses only a search that passes (result: %s)', async (result, surprises) => {
+  const options = { changes: [{ id: 'slow' }], search: async () => ({ result }), print: () => {} };
+  const knownLosses = { slow: 'it is merely slow' };
+  expect(await repeatFound([{ id: 'slow', result: 'found' }], { ...options, knownLosses })).toMatchObject({
+    surprises,
   });
 });
 
