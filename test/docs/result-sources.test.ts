@@ -39,6 +39,8 @@ test.each([
   ['src/search/steering/.DS_Store', 0],
   ['src/model/costs.ts', 0],
   ['src/search/core/random-walk.ts', 1],
+  ['src/search/members/liveness-judge.ts', 1],
+  ['src/checking/liveness.ts', 1],
   ['scripts/mutation/sample.mjs', 1],
 ])('writing %s makes %i results stale, even if the project is in a hidden folder', (file, count) => {
   const root = projectWith(['check-power'], join(emptyFolder(), '.projects'));
