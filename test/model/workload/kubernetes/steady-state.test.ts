@@ -25,17 +25,16 @@ function run(set: Record<string, string>, replication = 0) {
 
 describe('the constructed steady state of a Kubernetes cluster', () => {
   // After 30 s, every constructed object has been deleted or rewritten, so the cluster has reached its steady state by simulation.
-  it.each<[string, Record<string, string>]>([
-    ['Deployments', { 'workload.pods': '2/s' }],
-    ['Services', { 'workload.pods': '2/s', 'workload.services': 'true', 'workload.deployments': '100' }],
-    ['pods without a Deployment', { 'workload.pods': '4/s', 'workload.replicas': '0' }],
-    ['jobs', { 'workload.jobs': '2/s', 'workload.job-duration': '5s' }],
-    ['a release that deletes pods late', { 'workload.pods': '2/s', 'workload.version': '"1.20"' }],
-    ['a distant etcd', { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
-  ])('has about the same calls and latency at the start as 30 s later, with %s', (_, set) => {
-    // In 3 s, chance decides how many updates conflict and which calls round robin sends to the leader, so runs are pooled.
-    // With Services, the conflicts vary most. With 1.20, the ratio of the medians varies by about 0.1 between pairs of runs.
-    const count = 'workload.version' in set ? 16 : 'workload.services' in set ? 4 : 2;
+  // In 3 s, chance decides how many updates conflict and which calls round robin sends to the leader, so each case pools several
+  // runs. With Services, the conflicts vary most, and with 1.20 the median latency does.
+  it.each<[name: string, count: number, set: Record<string, string>]>([
+    ['Deployments', 2, { 'workload.pods': '2/s' }],
+    ['Services', 4, { 'workload.pods': '2/s', 'workload.services': 'true', 'workload.deployments': '100' }],
+    ['pods without a Deployment', 2, { 'workload.pods': '4/s', 'workload.replicas': '0' }],
+    ['jobs', 2, { 'workload.jobs': '2/s', 'workload.job-duration': '5s' }],
+    ['a release that deletes pods late', 16, { 'workload.pods': '2/s', 'workload.version': '"1.20"' }],
+    ['a distant etcd', 2, { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
+  ])('has about the same calls and latency at the start as 30 s later, with %s', (_, count, set) => {
     const replications = Array.from({ length: count }, (_, replication) => replication);
     const runs = replications.map((replication) => run(set, replication));
     const [first, later] = [runs.flatMap(({ sentIn }) => sentIn(0, 3)), runs.flatMap(({ sentIn }) => sentIn(30, 33))];
