@@ -109,7 +109,7 @@ expect: [no_writes < 3s]
     expect(timesIn(text, advice)).toBe(1);
   });
 
-  test('names a full database, for which a longer run would not help', async () => {
+  test('warns that a longer run does not help while the database is full', async () => {
     const { text } = await sweep(
       `name: full
 cluster: { members: 3, raft: { quota-backend-bytes: 4MiB } }
