@@ -137,7 +137,7 @@ describe('logs in which dd replaced cc', () => {
   });
 
   test.each(['restarting local member', 'restarting member aa in cluster 1f at commit index 17'])(
-    'a replay is recognised by "%s" if the first line of the process is missing',
+    'a restart is recognised by "%s" if the first line of the process is missing',
     (message) => {
       const log = logOf('aa', [...REPLACEMENT, [300, message], configured(300, 'aa')]);
       expect(voterIds({ log })).toEqual(['aa', 'bb', 'dd']);

@@ -9,10 +9,11 @@
 import type { ImportedSources } from '../imported.js';
 import { type Actor, namesWithRole } from '../log/cast.js';
 import type { LogEpisode } from '../log/episodes.js';
-import { type Events, firstIn, type Logged, type Search } from '../log/events.js';
+import { firstIn, type Logged, type Search } from '../log/events.js';
 import { inputsOfKind, isInMemberList, type MemberStatus } from '../parsed-input.js';
 import { countBasis } from '../roster.js';
 import { failedChecks, nameAt } from './failed-checks.js';
+import { inactivePeers } from './inactive-peers.js';
 
 /** Why a member does not count towards the quorum. */
 export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy' | 'not started';
@@ -142,10 +143,10 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const isLost =
     !hasLiveEvidence &&
     ((lacksMajority && isAbsenceConfirmed) || (isSizeKnown && !search && leaderless.length > size / 2));
+  // An inactive peer may be counted already, as an absent name that matches no voter.
+  const inactive = inactivePeers(sources, logged).filter((name) => !absent.has(name) && !nonVoters.has(name));
+  const inactiveCount = Math.max(0, inactive.length - (absentCount - absentVoters.length));
   // A member names its leader for a while after the quorum is gone. Only a health check proves one.
-  const inactiveCount = inactivePeers(events, logged).filter(
-    (name) => !absent.has(name) && !nonVoters.has(name),
-  ).length;
   const isDoubtful = hasLiveEvidence
     ? healthy.length === 0 && spare - leaderless.length < 0
     : !leader ||
@@ -246,19 +247,6 @@ function loggedLeader(
   return doubts.some(({ atSec, member = '' }) => atSec > last.atSec && !absent.has(member) && !nonVoters.has(member))
     ? undefined
     : leader;
-}
-
-/**
- * The peers to which a leader has lost its connection, and which no line shows connected since. After a peer's orderly shutdown,
- * nothing else in the leader's log may show that it is gone.
- */
-function inactivePeers(events: Events, leader: string | undefined): readonly string[] {
-  if (leader === undefined) return [];
-  // Of the lines about a lost peer, only this one has a counterpart for the peer's return.
-  const losses = events.by(leader, 'peer-lost').filter(({ message }) => message.includes('became inactive'));
-  const isBack = ({ other, atSec }: Logged): boolean =>
-    [events.about(other, 'peer-back'), events.by(other, 'peer-back')].some((lines) => firstIn(lines, atSec));
-  return [...new Set(losses.filter((loss) => !isBack(loss)).flatMap(({ other }) => other ?? []))];
 }
 
 function alarmsOf(sources: ImportedSources): DiagnosedCluster['alarms'] {

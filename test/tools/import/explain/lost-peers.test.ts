@@ -13,10 +13,14 @@ const inactive = (id: string): string => `rafthttp: peer ${id} became inactive (
 const active = (id: string): string => `rafthttp: peer ${id} became active`;
 const unreached = (id: string): string => `etcdserver: cannot get the version of member ${id} (EOF)`;
 
-function quorumAfter(lines: readonly string[]): string {
-  const log = lines.map((line, i) => `2026-03-09 08:1${i}:00.1 I | ${line}\n`).join('');
-  return diagnose(imported({ log })).state.quorum;
+/** A log with one line per second, from `fromMinute` on. */
+function logOf(lines: readonly string[], fromMinute = 10): string {
+  return lines.map((line, i) => `2026-03-09 08:${fromMinute}:0${i}.1 I | ${line}\n`).join('');
 }
+
+const quorumIn = (files: Record<string, string>): string => diagnose(imported(files)).state.quorum;
+/** The leader's log, in which these lines come a minute after its election. */
+const leaderLog = (...lines: string[]): string => logOf([CONFIGURED, ELECTED], 10) + logOf(lines, 11);
 
 test.each([
   ['unknown', 'both followers have become inactive', [inactive('b2b2'), inactive('c3c3')]],
@@ -25,10 +29,26 @@ test.each([
   ['unknown', 'a follower has left again', [inactive('b2b2'), active('b2b2'), inactive('b2b2'), inactive('c3c3')]],
   ['held', 'only requests for their versions have failed', [unreached('b2b2'), unreached('c3c3')]],
 ])("the quorum of three members is %s if the leader's log shows that %s", (quorum, _, lines) => {
-  expect(quorumAfter([CONFIGURED, ELECTED, ...lines])).toBe(quorum);
+  expect(quorumIn({ log: leaderLog(...lines) })).toBe(quorum);
 });
 
 test('in a cluster of unknown size, one inactive follower may have ended the quorum', () => {
-  expect(quorumAfter([ELECTED])).toBe('held');
-  expect(quorumAfter([ELECTED, inactive('b2b2')])).toBe('unknown');
+  expect(quorumIn({ log: logOf([ELECTED]) })).toBe('held');
+  expect(quorumIn({ log: logOf([ELECTED, inactive('b2b2')]) })).toBe('unknown');
+});
+
+test('a leader that still logs a minute after the losses has a quorum, although the returns are not in the excerpt', () => {
+  const later = logOf(['mvcc: store.index: compact 1000'], 12);
+  expect(quorumIn({ log: leaderLog(inactive('b2b2'), inactive('c3c3')) + later })).toBe('held');
+});
+
+test('a scrape in which a follower has a leader is newer than the log', () => {
+  const scrape = 'etcd_server_id{server_id="b2b2"} 1\netcd_server_has_leader 1\n';
+  expect(quorumIn({ log: leaderLog(inactive('b2b2'), inactive('c3c3')), scrape })).toBe('held');
+});
+
+test('a follower whose own log has no id is not counted as both stopped and inactive', () => {
+  const follower = logOf(['pkg/osutil: received terminated signal, shutting down...'], 11);
+  expect(quorumIn({ log: leaderLog(inactive('b2b2')), follower })).toBe('held');
+  expect(quorumIn({ log: leaderLog(inactive('b2b2'), inactive('c3c3')), follower })).toBe('unknown');
 });
