@@ -150,14 +150,14 @@ export function isRestarted(before: Samples, now: Samples): boolean {
 function chooseNames(candidates: readonly (readonly (string | undefined)[])[]): readonly string[] {
   const named = candidates.filter((each) => each.some((name) => asName(name) !== ''));
   const kinds = Array.from({ length: named[0]?.length ?? 0 }, (_, kind) => kind);
-  const namesOf = (kind: number) => named.map((own) => asName(own[kind])).filter((name) => name !== '');
+  const namesOf = (kind: number) => named.map((own) => asMemberName(own[kind])).filter((name) => name !== '');
   const uniqueKinds = kinds.filter((each) => new Set(namesOf(each)).size === namesOf(each).length);
   // What a member calls itself counts even if the others' names are unknown.
   const kind =
     uniqueKinds.find((each) => namesOf(each).length === named.length) ?? uniqueKinds.find((each) => each === 0);
   const taken = new Set(kind === undefined ? [] : namesOf(kind));
   const free = candidates.map((_, i) => `m${i + 1}`).filter((name) => !taken.has(name));
-  return candidates.map((own) => (kind === undefined ? '' : asName(own[kind])) || free.shift()!);
+  return candidates.map((own) => (kind === undefined ? '' : asMemberName(own[kind])) || free.shift()!);
 }
 
 /** What the names of a member's files have in common, such as `m1` of `m1-start.prom.gz` and `m1-end.prom.gz`. */
@@ -183,6 +183,11 @@ function hostName(address = ''): string | undefined {
 /** `m10` comes after `m9`. */
 function naturalSortKey(name: string): string {
   return name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+}
+
+/** In a scenario, `leader` and `follower` stand for roles, so the member of `leader.log` becomes `m-leader`. */
+function asMemberName(text: string | undefined): string {
+  return asName(text).replace(/^(?=(?:leader|follower)$)/, 'm-');
 }
 
 /** A text as a name that scenarios allow: a letter first, then letters, digits, `-`, `_` and `.`. */
