@@ -42,8 +42,26 @@ test('a leader that still logs a minute after the losses has a quorum, although 
   expect(quorumIn({ log: leaderLog(inactive('b2b2'), inactive('c3c3')) + later })).toBe('held');
 });
 
-test('a scrape in which a follower has a leader is newer than the log', () => {
-  const scrape = 'etcd_server_id{server_id="b2b2"} 1\netcd_server_has_leader 1\n';
+test.each([
+  ['with a year', leaderLog(inactive('b2b2'), inactive('c3c3'))],
+  [
+    'without a year',
+    leaderLog(inactive('b2b2'), inactive('c3c3')).replace(/^\S+ (\S+)\.1 I \| \w+: /gm, 'Mar 09 $1 cp-a etcd[8]: '),
+  ],
+])("losses in a leader's log %s cast no doubt on a follower's much later log", (_, log) => {
+  const follower = logOf(['raft: raft.node: b2b2 elected leader a1a1 at term 7'], 50);
+  expect(quorumIn({ log, follower })).toBe('held');
+});
+
+test.each([
+  ['its own scrape shows a leader', 'b2b2', 'etcd_server_has_leader 1'],
+  [
+    "the leader's scrape shows it connected",
+    'a1a1',
+    'etcd_server_has_leader 1\netcd_network_active_peers{Local="a1a1",Remote="b2b2"} 1',
+  ],
+])('a follower counts as back if %s', (_, id, series) => {
+  const scrape = `etcd_server_id{server_id="${id}"} 1\n${series}\n`;
   expect(quorumIn({ log: leaderLog(inactive('b2b2'), inactive('c3c3')), scrape })).toBe('held');
 });
 
