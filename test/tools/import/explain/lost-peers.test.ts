@@ -48,7 +48,7 @@ test.each([
     'without a year',
     leaderLog(inactive('b2b2'), inactive('c3c3')).replace(/^\S+ (\S+)\.1 I \| \w+: /gm, 'Mar 09 $1 cp-a etcd[8]: '),
   ],
-])("losses in a leader's log %s cast no doubt on a follower's much later log", (_, log) => {
+])("losses in a leader's log %s leave the quorum held if a follower's log ends much later", (_, log) => {
   const follower = logOf(['raft: raft.node: b2b2 elected leader a1a1 at term 7'], 50);
   expect(quorumIn({ log, follower })).toBe('held');
 });
