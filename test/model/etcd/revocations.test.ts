@@ -9,7 +9,7 @@ const TTL_SEC = 2;
 /** The leader looks for expired leases at this interval. */
 const CHECK_INTERVAL_SEC = 0.5;
 
-function metricsOf(version: string, faults: readonly object[] = []) {
+function metricsOf(version: string, faults: readonly object[] = [], streams: object = {}) {
   const leases = {
     operation: 'lease',
     callers: LEASES,
@@ -21,7 +21,7 @@ function metricsOf(version: string, faults: readonly object[] = []) {
   const scenario = {
     name: 'expiry',
     cluster: { members: 3, version, leader: 'm1', disk: { fsync: `${FSYNC_SEC}s` } },
-    workload: { kind: 'mixed', streams: { leases } },
+    workload: { kind: 'mixed', streams: { leases, ...streams } },
     faults,
     stop: { after: '14s', 'when-done': false },
   };
@@ -42,7 +42,10 @@ test.each(['3.4.29', '3.5.11'])('in etcd %s, revocations share their commits', (
   expect(latenessSec(version)).toBeLessThan(1 + CHECK_INTERVAL_SEC);
 });
 
-test('every lease expires although a follower crashes between two revocations of one batch', () => {
-  const metrics = metricsOf('3.6', [{ at: '3s', action: 'crash', target: 'm2', for: '2s' }]);
-  expect(metrics).toMatchObject({ leases_expired_leases: LEASES, acknowledged_writes_lost: 0 });
+test('a follower that crashes while it applies revocations catches up, and every lease expires', () => {
+  // A member answers a linearizable read only once it has applied all committed entries.
+  const reads = { operation: 'get', count: 1, at: '12s', to: 'm2' };
+  const metrics = metricsOf('3.6', [{ at: '3s', action: 'crash', target: 'm2', for: '2s' }], { reads });
+  expect(metrics).toMatchObject({ leases_expired_leases: LEASES, acknowledged_writes_lost: 0, errors: 0 });
+  expect(metrics['latency_reads_max']).toBeLessThan(100);
 });
