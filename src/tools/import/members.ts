@@ -187,7 +187,8 @@ function naturalSortKey(name: string): string {
 
 /** In a scenario, `leader` and `follower` stand for roles, so the member of `leader.log` becomes `m-leader`. */
 function asMemberName(text: string | undefined): string {
-  return asName(text).replace(/^(?=(?:leader|follower)$)/, 'm-');
+  const name = asName(text);
+  return name === 'leader' || name === 'follower' ? `m-${name}` : name;
 }
 
 /** A text as a name that scenarios allow: a letter first, then letters, digits, `-`, `_` and `.`. */

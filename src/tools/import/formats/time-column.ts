@@ -58,7 +58,7 @@ export function timeColumn(pairs: readonly Row[], header: Row | undefined, isSpa
     numeric.at(-1)!.index < headings.length && (!isSpaceSeparated || hasHeadingPerCell(pairs, headings, columns));
 
   const candidates = candidatesAmong(columns, isHeaded);
-  const choice: Choice = { headed: isHeaded ? columns : [], candidates, isHeaded, isSpaceSeparated };
+  const choice: Choice = { columns, candidates, isHeaded, isSpaceSeparated };
   const chosen = RULES.map((rule) => rule(choice)).find(({ length }) => length === 1)?.[0];
   const isOtherDelay = ({ heading }: Column): boolean =>
     [DELAY_WORD, MAY_NAME_DELAY].some((word) => word.test(headingWords(heading))) && !mentionsDeviation(heading);
@@ -118,15 +118,14 @@ function isLateCandidate(column: Column, inFirstRow: readonly Column[]): boolean
 interface Choice {
   /** Whether each heading is known to stand above its own column. */
   readonly isHeaded: boolean;
-  /** All columns if that is so, and otherwise none. */
-  readonly headed: readonly Column[];
+  readonly columns: readonly Column[];
   readonly candidates: readonly Column[];
   readonly isSpaceSeparated: boolean;
 }
 
 const RULES: readonly ((choice: Choice) => readonly Column[])[] = [
   // Headed as the RTT, with at least one time.
-  ({ headed }) => headed.filter((column) => namesRtt(column) && column.hasTimes),
+  ({ columns, isHeaded }) => (isHeaded ? columns.filter((column) => namesRtt(column) && column.hasTimes) : []),
   // The only candidate.
   ({ candidates }) => candidates,
   // Headed as the RTT, and without times.
