@@ -145,10 +145,16 @@ test.each([
   expect(importTable(pairList(`from,to,${headings}`, ['30,1', '50,2', '40,3'])).rttsMs).toEqual(RTTS);
 });
 
-test('another column is never read in silence beside an empty column of RTTs', () => {
-  const { warnings } = importTable(pairList('from,to,timeout_ms,rtt_ms', ['30,', '50,', '40,']));
-  expect(warnings).toEqual([expect.stringMatching(/column "timeout_ms", but another column may hold them/)]);
-});
+test.each(['timeout_ms,rtt_ms', 'tries,rtt'])(
+  'of the columns %s, the first is read with a warning if the RTTs are empty',
+  (headings) => {
+    const { warnings } = importTable(pairList(`from,to,${headings}`, ['30,', '50,', '40,']));
+    const [first] = headings.split(',');
+    expect(warnings).toEqual([
+      expect.stringContaining(`read from column "${first}", but another column may hold them`),
+    ]);
+  },
+);
 
 test('headings do not choose among numbers that decimal commas have split', () => {
   const table = pairList('from,to,rtt,rtt_max', ['30,5,33,5', '50,5,55,5', '40,5,44,5']);
@@ -183,10 +189,4 @@ test.each([
 ])('of the columns %s, the first is read if the second has only %j and %j', (headings, usual, second) => {
   const table = pairList(`from,to,${headings}`, [`30,${usual}`, `50,${second}`, `40,${usual}`]);
   expect(importTable(table).rttsMs).toEqual(RTTS);
-});
-
-test('a column of unknown meaning beside an empty column of RTTs causes a warning', () => {
-  expect(importTable(pairList('from,to,tries,rtt', ['30,', '50,', '40,'])).warnings).toEqual([
-    expect.stringContaining('read from column "tries", but another column may hold them'),
-  ]);
 });
