@@ -93,7 +93,7 @@ export class LeaseKeeper {
    * forwards the revocation to the new leader, which does not check it.
    *
    * Model: expired leases are revoked in the order of their expiry. Real etcd proposes them concurrently, so the oldest may come late
-   * in its batch. On a slow disk, the latest lease therefore ends a few commits too early.
+   * in its batch. That is probably why simulated leases on a slow disk outlive their TTL by a few commits less than real ones.
    *
    * @param immediateCount how many of the first batch are proposed without delay
    */

@@ -206,7 +206,7 @@ test('a voter that has not started counts towards the quorum, but a learner does
   expect(stateWith(true)).toMatchObject({ size: 3, spare: 1 });
 });
 
-test('logs that are called leader.log and follower.log give a scenario that runs', () => {
+test('logs that are called leader.log and follower.log give a valid scenario', () => {
   const lines: readonly Line[] = [configured(0, 'aa', 'bb', 'cc'), serving(1)];
   const { scenario } = imported({ 'leader.log': logOf('aa', lines), 'follower.log': logOf('bb', lines) });
   expect(scenario.cluster.members.map(({ name }) => name).sort()).toEqual(['m-follower', 'm-leader', 'm1']);

@@ -17,7 +17,7 @@ export const isRankHeading = (heading: string): boolean =>
 /** Other labels, such as `p12`, more likely name a port. */
 const USUAL_PERCENTILE = /^p(?:\d[05]|100|9[5-9][\d.]*)$/i;
 
-/** A row's rank as it is written; undefined if the row is no percentile. @param rankColumn -1 if no column holds ranks */
+/** A row's rank as it is written; undefined if the row is not a percentile. @param rankColumn -1 if no column holds ranks */
 export function rankIn(cells: readonly string[], rankColumn: number): string | undefined {
   if (rankColumn < 0) return cells.slice(2).find((cell) => USUAL_PERCENTILE.test(cell));
   const cell = cells[rankColumn] ?? '';
@@ -31,7 +31,7 @@ interface ChosenRows {
   readonly warnings: readonly LineWarning[];
 }
 
-/** Keeps one percentile of each pair in each direction, and all rows that are no percentiles. */
+/** Keeps one percentile of each pair in each direction, and all rows that are not percentiles. */
 export function withOnePercentile(pairs: readonly Pair[]): ChosenRows {
   const ranked = pairs.filter(({ rank }) => rank !== undefined);
   const numberIn = ({ rank = '' }: Pair): number => Number(/\d*[.,]?\d+/.exec(rank)?.[0].replace(',', '.'));

@@ -1,5 +1,5 @@
 /*
- * A leader keeps its role for a second or two after its followers have gone. A follower that shuts down in order leaves no
+ * A leader keeps its role for a second or two after its followers have gone. A follower that shuts down cleanly leaves no
  * refused connection in the leader's log at first, only a line that says that it "became inactive".
  */
 
