@@ -164,7 +164,7 @@ async function record({ name, etcd, version, format }) {
     send(connections[turn % members], { method, message: { key: 'a', value: 'b' }, timeoutUs: 3e6 }, () => {});
   }, REQUEST_EVERY_MS);
 
-  const scene = { cluster, topology, processes, workload: {} };
+  const scene = { cluster, topology, processes, workload: {}, cuts: new Set(), finished() {} };
   const injected = faults.map(async ([kind, place, startSec, lengthSec]) => {
     await sleep(1000 * startSec + 300 * Math.random());
     const member = cluster.members.find(({ name }) => name === targetOf(place));

@@ -11,15 +11,13 @@ import type { MembershipChange } from '../../src/model/etcd/index.js';
 import { resolve } from '../../src/scenario/resolve.js';
 import { readSections } from '../../src/scenario/schema.js';
 import { nowUs, sleepUntil, TrialFailed, until } from '../../src/tools/verify/real/clock.js';
-import { RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.js';
+import { LONG_CONNECTED_US, RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.js';
 import { type Method, openConnection, type Reply, send } from '../../src/tools/verify/real/etcd-grpc.js';
 import type { RealNetwork } from '../../src/tools/verify/real/links.js';
 import { freePorts, type Processes } from '../../src/tools/verify/real/processes.js';
 import { FIRST_MEMBERS, type MemberList, raftSettingsOf, type Sequence, SPARE_MEMBERS } from './step.js';
 
 export const CALL_TIMEOUT_US = 20_000_000;
-/** A little longer than the 5 s for which --strict-reconfig-check requires members to be connected. */
-const LONG_CONNECTED_US = 5_100_000;
 /** An id that no member has. */
 const UNKNOWN_ID = '1';
 
@@ -198,7 +196,7 @@ async function directNetwork(names: readonly string[]): Promise<RealNetwork> {
       throw new TrialFailed('a direct network has no links that could be changed');
     },
     reboot: async () => {},
-    learnIds: () => {},
+    learnId: () => {},
     lateness: async () => 0,
     close: () => {},
   };

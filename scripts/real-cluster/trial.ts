@@ -9,16 +9,15 @@ import type { FaultConfig } from '../../src/model/faults/config.js';
 import { churnCycleUs } from '../../src/model/workload/kubernetes/churn-phase.js';
 import { firstApiserverOf } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
 import { NAMESPACES } from '../../src/model/workload/kubernetes/objects-at-start.js';
-import { zoneAround } from '../../src/scenario/placement.js';
+import { firstEndpoints, zoneAround } from '../../src/scenario/placement.js';
 import { nowUs, sleepUntil, TrialFailed, until } from '../../src/tools/verify/real/clock.js';
 import { COMPONENTS, ControlPlane } from '../../src/tools/verify/real/control-plane.js';
 import { RealCluster } from '../../src/tools/verify/real/etcd-cluster.js';
-import { inject } from '../../src/tools/verify/real/faults.js';
+import { RealInjector } from '../../src/tools/verify/real/injector.js';
 import { topologyOf } from '../../src/tools/verify/real/links.js';
 import { watchCores } from '../../src/tools/verify/real/machine-watch.js';
 import { Namespaces } from '../../src/tools/verify/real/namespaces.js';
 import type { Processes } from '../../src/tools/verify/real/processes.js';
-import { endpointsOf } from '../../src/tools/verify/real/workload.js';
 import { prepareAuditLog, readAuditLog } from './audit-log.js';
 import { watchWrites } from './etcd-writes.js';
 import { portThatPrefers, startHaproxy } from './haproxy.js';
@@ -81,7 +80,7 @@ export class Trial {
     users.startProbe();
     if (options.rollOutAtUs !== undefined) setTimeout(() => users.rollOut(), options.rollOutAtUs / 1000);
     const faultEnv = { cluster, topology: topologyOf(scenario), workload: {}, note: this.note };
-    for (const fault of scenario.faults) void inject(faultEnv, fault, startUs, () => this.switchNodesOff(fault));
+    void new RealInjector(faultEnv, (fault) => this.switchNodesOff(fault)).run(scenario.faults, startUs);
     await sleepUntil(endUs);
 
     const conditions = { busyRatio: Number(busyRatio().toFixed(2)), timeline: [...this.timeline] };
@@ -130,7 +129,7 @@ export class Trial {
       processes,
       programs: PROGRAMS,
       etcdServers: range(scenario.cluster.apiservers).map((i) =>
-        endpointsOf(scenario, i).map((member) => `http://${network.clientAddress(member, i)}`),
+        firstEndpoints(scenario, i).map((member) => `http://${network.clientAddress(member, i)}`),
       ),
       flags: {
         'kube-apiserver': [

@@ -38,7 +38,7 @@ import { Observations } from '../model/observations.js';
 import type { MemberId } from '../model/raft/types.js';
 import type { ExistingKeys } from '../model/workload/existing-keys.js';
 import type { ClusterConfig, ResolvedScenario, SwitchCosts } from '../scenario/config.js';
-import { apiserverHosts } from '../scenario/placement.js';
+import { apiserverHosts, firstEndpoints } from '../scenario/placement.js';
 import { startCpuNeighbours } from './cpu-neighbours.js';
 import { probePeers } from './scrapes/peer-probes.js';
 
@@ -114,7 +114,8 @@ export class Cluster {
 
     // 4. The clients.
     this.policyClock = new PolicyClock(simulator);
-    this.endpoints = this.programHosts.map((_, i) => firstEndpoints(scenario, addresses, i));
+    const endpointOf = (name: string): Endpoint => ({ name, host: addresses.find((each) => each.name === name)!.host });
+    this.endpoints = this.programHosts.map((_, i) => firstEndpoints(scenario, i).map(endpointOf));
     const publish = { ...clientPublishers(observations, simulator), calls: options.calls };
     this.newClientProgram = this.clientFactory(scenario, publish, options.policyNamed ?? policyNamed);
     this.newDirectProgram = (member) => this.makeDirectProgram(scenario, publish, member);
@@ -253,20 +254,6 @@ function clientPublishers(observations: Observations, simulator: Simulator): Cli
     clients: observations.publisher('clients'),
     requests: publishRequest && new RequestTrace(publishRequest, simulator),
   };
-}
-
-/** The endpoints with which an apiserver starts, like kube-apiserver's `--etcd-servers`. */
-function firstEndpoints(
-  { cluster, client }: ResolvedScenario,
-  addresses: readonly MemberAddress[],
-  apiserverIndex: number,
-): readonly Endpoint[] {
-  const all = addresses.map(({ name, host }) => ({ name, host }));
-  if (client.endpoints !== undefined) return client.endpoints.map((wanted) => all.find(({ name }) => name === wanted)!);
-
-  // A client does not discover members that join later. So if its balancer is to send `to` a spare, that spare is listed from the start.
-  const listed = all.filter(({ name }, i) => !cluster.members[i]!.spare || client.balancer.options['to'] === name);
-  return cluster.topology === 'stacked' ? [listed[apiserverIndex]!] : listed;
 }
 
 /** Gives each host a CPU. */

@@ -74,3 +74,13 @@ function zoneOfHost({ network }: Placed, host: string): string | undefined {
 function indexesWhere(names: readonly string[], isWanted: (name: string) => boolean): readonly number[] {
   return names.flatMap((name, i) => (isWanted(name) ? [i] : []));
 }
+
+/** The names of the members with which an API server starts, like kube-apiserver's `--etcd-servers`. */
+export function firstEndpoints({ cluster, client }: ResolvedScenario, apiserverIndex: number): readonly string[] {
+  if (client.endpoints !== undefined) return client.endpoints;
+
+  // A client does not discover members that join later. So if its balancer is to send `to` a spare, that spare is listed from the start.
+  const listed = cluster.members.filter(({ name, spare }) => !spare || client.balancer.options['to'] === name);
+  const names = listed.map(({ name }) => name);
+  return cluster.topology === 'stacked' ? [names[apiserverIndex]!] : names;
+}

@@ -29,6 +29,20 @@ export interface RecordedRequest {
 /** The metrics that a workload reports itself, by name. `isLowerBound` marks a duration that had not ended when the run did. */
 export type Reported = Readonly<Record<string, { readonly value: number; readonly isLowerBound?: boolean }>>;
 
+/** `unfinished`: neither done nor refused when the run ended. A refusal that the operator retries does not count. */
+export type StepOutcome = 'done' | 'refused' | 'unfinished';
+
+/** One injection of a fault. steps.ts compares those that an operator carries out. */
+export interface StepAttempt {
+  /** The fault's index in the scenario. */
+  readonly index: number;
+  readonly outcome: StepOutcome;
+  /** etcd's error, if it has refused. */
+  readonly error?: string | undefined;
+  /** Undefined until the step has ended. */
+  readonly durationUs?: number | undefined;
+}
+
 /** What can be seen of a real cluster and of a simulated one alike. Times count from the start of the workload. */
 export interface Observed {
   /** The requests to etcd or, with Kubernetes, the users' calls of its API. */
@@ -43,6 +57,8 @@ export interface Observed {
   readonly reported?: Reported | undefined;
   /** When faults were injected, in order. */
   readonly injectionsUs: readonly number[];
+  /** What became of each injection of a fault. */
+  readonly attempts?: readonly StepAttempt[];
   readonly endUs: number;
 }
 

@@ -16,6 +16,7 @@ import { withOnlyFaults } from '../../run/timer-phase.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
 import { type MetricValues, MILESTONES, type Observed, type RecordedRequest, seenOf, valuesOf } from './observed.js';
+import { observeSteps } from './simulated-steps.js';
 
 /** The maximum length of the run without faults, which suffices to learn the normal latencies. */
 const BASELINE_RUN_US = 10_000_000;
@@ -30,8 +31,12 @@ export function withoutFaults(scenario: ResolvedScenario): ResolvedScenario | un
 /** The callers of the Kubernetes API whose calls are compared. Controllers and kubelets are not among them. */
 const USERS: readonly ApiCaller[] = ['probe', 'user', 'operator'];
 
+/** What `observe` needs of a run's output. */
+export const OBSERVED_PARTS = { faultAttempts: true } as const;
+
 /** Subscribes to what could be seen of a real cluster too. @returns a function that gives the observations when the run is over */
-export function observe(observations: Observations, { workload }: ResolvedScenario): (output: RunOutput) => Observed {
+export function observe(observations: Observations, scenario: ResolvedScenario): (output: RunOutput) => Observed {
+  const { workload } = scenario;
   const requests = new Map<number, RecordedRequest>();
   const sent = (id: number, request: Pick<RecordedRequest, 'kind' | 'isWrite' | 'sentUs'>): void =>
     void requests.set(id, { ...request, endedUs: undefined, error: undefined });
@@ -58,12 +63,13 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
     });
   }
   const events = recordEvents(observations);
+  const attemptsOf = observeSteps(observations, scenario);
   const injectionsUs: number[] = [];
   observations.subscribe('faults', ({ kind, atUs }) => {
     if (kind === 'fault-struck') injectionsUs.push(atUs);
   });
   // Count all times from the start of the workload. A milestone that is only a lower bound was not reached.
-  return ({ startUs, endUs, result: { metrics } }) => ({
+  return ({ startUs, endUs, faultAttempts = [], result: { metrics } }) => ({
     requests: [...requests.values()]
       .filter(({ sentUs }) => sentUs >= startUs)
       .map((each) => ({ ...each, sentUs: each.sentUs - startUs, endedUs: each.endedUs && each.endedUs - startUs })),
@@ -78,6 +84,7 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
       : undefined,
     reported: workload.kind === 'mixed' ? metrics : undefined,
     injectionsUs: injectionsUs.map((atUs) => atUs - startUs),
+    attempts: attemptsOf(faultAttempts),
     endUs: endUs - startUs,
   });
 }
@@ -100,11 +107,9 @@ export function simulatedValues(
   return valuesOf(runAndObserve(scenario, replication, allowance), simulatedBaseline(scenario, replication, allowance));
 }
 
-function runAndObserve(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {
+export function runAndObserve(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {
   const observations = new Observations();
   const collect = observe(observations, scenario);
-  return withOverhead(
-    collect(runScenario(scenario, { replication, document: {}, version: '', observations, hasNewLeases: true })),
-    allowance,
-  );
+  const options = { replication, document: {}, version: '', observations, hasNewLeases: true, keeps: OBSERVED_PARTS };
+  return withOverhead(collect(runScenario(scenario, options)), allowance);
 }

@@ -87,7 +87,7 @@ export function oldKeyFinder(prefix: string, revision: number): (member: Member)
 }
 
 /** etcdctl's --dial-timeout. The transfer of a snapshot has no timeout. */
-const DIAL_TIMEOUT_US = 2_000_000;
+export const DIAL_TIMEOUT_US = 2_000_000;
 
 /** `etcdctl snapshot save`, run on the host `on`. @param done gets the error, if there is one */
 export function saveSnapshot(

@@ -11,7 +11,7 @@ import { type FaultEnv, fault } from './fault.js';
 import { replaceMachine, retryUntil, until } from './operator.js';
 
 /** How often kubeadm asks for a promotion. Source: kubeadm, constants.go (EtcdAPICallRetryInterval). */
-const RETRY_US = 500_000;
+export const PROMOTION_RETRY_US = 500_000;
 
 /** `etcdctl member add --learner`, and the start of the new member. */
 export const addLearner = fault({
@@ -99,7 +99,7 @@ function* join(env: FaultEnv, member: Member, shouldPromote: boolean): Process {
   if (shouldPromote) {
     let refusal = proposePromotion(env, member);
     if (refusal !== undefined) env.refused?.(refusal, 'promote-learner');
-    for (; refusal !== undefined; refusal = proposePromotion(env, member)) yield* sleep(simulator, RETRY_US);
+    for (; refusal !== undefined; refusal = proposePromotion(env, member)) yield* sleep(simulator, PROMOTION_RETRY_US);
     yield* until(simulator, () => member.voters.includes(member.id));
   }
   const committed = leaderOf(members)?.commitIndex ?? 0;

@@ -17,7 +17,7 @@ type OperatorEnv = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgrade
 /** Polling interval of an operator's script. */
 const POLL_INTERVAL_US = 20_000;
 /** A change that had no effect is retried after this time. */
-const RETRY_AFTER_US = 2_000_000;
+export const RETRY_AFTER_US = 2_000_000;
 
 /** What a restart can change: the release, and etcd's flags. */
 export const FLAGS = {
@@ -111,7 +111,7 @@ function agreeOnVersion({ members, upgraded }: OperatorEnv): void {
 }
 
 /** All members in the order of their ids, but beginning with `first` and wrapping around. */
-export function startingWith(first: Member, members: readonly Member[]): readonly Member[] {
+export function startingWith<Listed>(first: Listed, members: readonly Listed[]): readonly Listed[] {
   const index = members.indexOf(first);
   return [...members.slice(index), ...members.slice(0, index)];
 }

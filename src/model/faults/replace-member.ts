@@ -11,7 +11,7 @@ import { type FaultEnv, fault } from './fault.js';
 import { replaceMachine, retryUntil, until } from './operator.js';
 
 /** How long an operator waits for a leader to hand over. */
-const HAND_OVER_US = 7_000_000;
+export const HAND_OVER_US = 7_000_000;
 
 export const replaceMember = fault({
   name: 'replace-member',

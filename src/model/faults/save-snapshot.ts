@@ -24,8 +24,11 @@ export const saveSnapshot = fault({
     endMark: 'backup done',
   },
   inject({ network, members, clientHosts, finished, refused, track }, target) {
-    // The host on which etcdctl runs: a client's if possible, or else another member's.
-    const on = clientHosts[0] ?? members.find((member) => member !== target)?.address.host ?? target.address.host;
+    const on = backupHost(target.address.host, {
+      clientHosts,
+      members: members.map(({ address, up }) => ({ host: address.host, isUp: up })),
+      isBlocked: (from, to) => network.isBlocked(from, to),
+    });
     const { maintenance } = target;
     const begunBefore = maintenance?.snapshotsBegun;
     const hasBegun = (): boolean => maintenance?.snapshotsBegun !== begunBefore;
@@ -38,3 +41,15 @@ export const saveSnapshot = fault({
     return undefined;
   },
 });
+
+/** The machines on which a backup can run. */
+interface Machines {
+  readonly clientHosts: readonly string[];
+  readonly members: readonly { readonly host: string; readonly isUp: boolean }[];
+  readonly isBlocked: (from: string, to: string) => boolean;
+}
+
+/** The host on which etcdctl runs: a client's if possible, or else another member's. @param target the host that is backed up */
+export function backupHost(target: string, { clientHosts, members }: Machines): string {
+  return clientHosts[0] ?? members.find(({ host }) => host !== target)?.host ?? target;
+}

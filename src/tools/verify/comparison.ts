@@ -10,6 +10,7 @@ import { separateGroups } from '../../analysis/statistics/groups.js';
 import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../analysis/verify/agreement.js';
 import { type Allowance, allowanceOf, withStalls } from '../../analysis/verify/allowance.js';
 import { boundsOf, isOfStream, type MetricValues, seenOf, valuesOf } from '../../analysis/verify/observed.js';
+import { judgeSteps, type StepVerdict } from '../../analysis/verify/steps.js';
 import { explanationText } from '../../checking/history/index.js';
 import { baselineOf } from '../../run/impact/baseline.js';
 import type { ReproduceRow, RunGroup } from '../../run/result.js';
@@ -55,6 +56,8 @@ export interface JudgedTrial {
 
 export interface TrialComparison {
   readonly rows: readonly VerifyRow[];
+  /** What became of the operator's actions on both sides. */
+  readonly steps: readonly StepVerdict[];
   readonly trials: readonly JudgedTrial[];
   /** The trials that count: the conclusive ones, or all if none is conclusive. */
   readonly counted: readonly JudgedTrial[];
@@ -159,15 +162,20 @@ export function compare(
       ...(isLowerBound ? { isLowerBound } : trialsNeeded !== undefined && { trialsNeeded }),
     };
   });
-  const assertions = checkAssertions(expect, counted);
-  return { rows, trials, counted, simulated, falseAlarmRatio: rule.falseAlarmRatio, assertions };
+  const steps = judgeSteps(scenario, {
+    measured: counted.flatMap(({ trial }) => trial.attempts ?? []),
+    simulated: simulated.flatMap(({ attempts }) => attempts ?? []),
+  });
+  const assertions = checkAssertions({ scenario, expect }, counted);
+  return { rows, steps, trials, counted, simulated, falseAlarmRatio: rule.falseAlarmRatio, assertions };
 }
 
 /** Whether `verify` succeeds. Besides the absence of failures, that needs at least one metric that positively agrees. */
-export function hasPassed({ rows, trials, assertions }: TrialComparison): boolean {
+export function hasPassed({ rows, steps, trials, assertions }: TrialComparison): boolean {
   return (
     rows.every(({ status }) => status === 'ok') &&
     rows.some(({ outcome }) => outcome === 'agrees') &&
+    steps.every(({ outcome }) => outcome !== 'disagrees') &&
     assertions.every(({ status }) => status === 'passed' || status === 'skipped') &&
     trials.every(({ history = 'linearizable', trial }) => history === 'linearizable' && trial.failures.length === 0)
   );

@@ -40,6 +40,7 @@ export function verifyFiles(plan: VerifyPlan, comparison: TrialComparison, machi
     'verify.csv': verifyCsv(rows),
     'verify.json': toJson(rows),
     'assertions.json': toJson(comparison.assertions),
+    ...(comparison.steps.length > 0 && { 'steps.json': toJson(comparison.steps) }),
     'scenario.yaml': plan.text,
     ...(plan.calibration && { 'cpu-calibration.json': toJson(plan.calibration) }),
     ...Object.fromEntries(ofTrials),

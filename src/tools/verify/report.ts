@@ -14,7 +14,7 @@ import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.j
 import { sentences } from '../../words/list.js';
 import type { TrialComparison } from './comparison.js';
 import type { VerifyPlan } from './plan.js';
-import { comparisonTable, conclusionOf, remarksOf } from './text.js';
+import { comparisonTable, conclusionOf, remarksOf, stepTable } from './text.js';
 
 const STEPS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
 const MAX_STEPS = 50;
@@ -78,7 +78,20 @@ export function verifyReport(plan: VerifyPlan, comparison: TrialComparison, step
     table: eventTable(comparison),
     notes: [],
   };
-  return { title: `${name}: ${answer}`, sections: [summary, timelines], content };
+  return { title: `${name}: ${answer}`, sections: [summary, ...stepSections(comparison), timelines], content };
+}
+
+/** A section with the outcomes of the operator's actions; none if the scenario has no such action. */
+function stepSections(comparison: TrialComparison): readonly ReportSection[] {
+  const { head, rows } = stepTable(comparison);
+  if (rows.length === 0) return [];
+  const lookOf = (row: number) => (comparison.steps[row]!.outcome === 'disagrees' ? 'strong' : 'text');
+  const table = {
+    head: head.map((text) => ({ text, look: 'text' }) as const),
+    rows: rows.map((cells, i) => ({ cells: cells.map((text) => ({ text, look: lookOf(i) }) as const) })),
+  };
+  const reason = 'A step disagrees if it ends on real etcd as it does in no simulated run.';
+  return [{ question: ['What became of each step?'], answer: '', reason, figure: undefined, table, notes: [] }];
 }
 
 /** Two series with one value per step: the median and the range of the simulated runs, and the points of the trials. */

@@ -4,8 +4,14 @@
  */
 
 import { type Allowance, withOverhead } from '../../analysis/verify/allowance.js';
-import { type IntervalStats, intervalStatsOf, type MetricValues, valuesOf } from '../../analysis/verify/observed.js';
-import { observe, simulatedBaseline } from '../../analysis/verify/simulated.js';
+import {
+  type IntervalStats,
+  intervalStatsOf,
+  type MetricValues,
+  type StepAttempt,
+  valuesOf,
+} from '../../analysis/verify/observed.js';
+import { OBSERVED_PARTS, observe, simulatedBaseline } from '../../analysis/verify/simulated.js';
 import { jobHandler } from '../../host/jobs/job.js';
 import { type SimulationJob, simulate } from '../../host/jobs/simulate.js';
 import type { RunResult } from '../../run/result.js';
@@ -21,6 +27,7 @@ export interface VerifyJob extends SimulationJob {
 export interface Simulated {
   readonly replication: number;
   readonly values: MetricValues;
+  readonly attempts?: readonly StepAttempt[] | undefined;
   readonly moments: readonly IntervalStats[];
   readonly timeline: RunResult['timeline'];
   readonly endUs: number;
@@ -32,6 +39,7 @@ export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, 
     {
       // Part of the cache key: what the result depends on besides the run.
       about: ['verify', stepUs, allowance],
+      keeps: OBSERVED_PARTS,
       observe(observations, scenario) {
         const observedIn = observe(observations, scenario);
         return (output) => {
@@ -40,6 +48,7 @@ export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, 
           return {
             replication,
             values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),
+            attempts: observed.attempts,
             moments: stepUs === undefined ? [] : intervalStatsOf(observed, stepUs),
             timeline: output.result.timeline,
             endUs: observed.endUs,

@@ -8,6 +8,7 @@
 
 import { withNote } from '../../analysis/judging/lost-work.js';
 import type { MetricOutcome } from '../../analysis/verify/agreement.js';
+import type { StepVerdict } from '../../analysis/verify/steps.js';
 import { boundText, significantDigitsText } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { millisecondsText } from '../../words/duration.js';
@@ -16,6 +17,7 @@ import { counted, countText, percentText } from '../../words/number.js';
 import type { RealAssertion } from './assertions.js';
 import { allowanceFor, type TrialComparison, type VerifyRow } from './comparison.js';
 import type { VerifyPlan } from './plan.js';
+import { durationCaveat, stepCells, stepMissText, stepRemarks } from './step-text.js';
 
 /** What `verify` prints: the measured metrics beside the simulated ones, and the conclusion. */
 export function verifyText(
@@ -25,10 +27,15 @@ export function verifyText(
 ): string {
   const { head, rows } = comparisonTable(comparison);
   const marked = rows.map((row, i) => (comparison.rows[i]!.status === 'miss' ? row.map(color.red) : row));
+  const steps = stepTable(comparison);
+  const markedSteps = steps.rows.map((row, i) =>
+    comparison.steps[i]!.outcome === 'disagrees' ? row.map(color.red) : row,
+  );
   return `${[
     ...(warning === undefined ? [] : [color.bold(warning)]),
     terminalLines(sentences(...notes), color),
     renderTable({ head, rows: marked, right: [1, 2, 3] }, color),
+    ...(steps.rows.length === 0 ? [] : [renderTable({ head: steps.head, rows: markedSteps, right: [] }, color)]),
     terminalLines(sentences(...remarksOf(comparison)), color),
     ...comparison.trials.flatMap(({ violation }) => violation ?? []),
     answerLines(conclusionOf(comparison), color),
@@ -53,6 +60,16 @@ export function comparisonTable({ rows, counted: trials }: TrialComparison) {
       acceptedText(row),
       row.status === 'inconclusive' ? row.status : OUTCOMES[row.outcome],
     ]),
+  };
+}
+
+/** One row for each of the operator's actions. */
+export function stepTable({ steps, counted: [first] }: TrialComparison) {
+  const resultOf = ({ outcome }: StepVerdict): string =>
+    first!.trouble === undefined ? OUTCOMES[outcome] : 'inconclusive';
+  return {
+    head: ['step', 'real etcd', 'simulated', ''],
+    rows: steps.map((step) => [...stepCells(step), resultOf(step)]),
   };
 }
 
@@ -113,6 +130,7 @@ export function remarksOf(comparison: TrialComparison): readonly string[] {
     ...(unfinished.length === 0
       ? []
       : [`On the real cluster, ${namesOf(unfinished)} had not ended: raise stop.after.`]),
+    ...stepRemarks(comparison.steps),
     ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${trialName(i)} does not count: ${each.trouble}.`)),
     ...(histories.includes(undefined) ? ["The API servers' history is not checked for linearizability."] : []),
     ...(histories.every((history) => history === 'linearizable')
@@ -131,7 +149,7 @@ interface VerifyHeadline {
 }
 
 /** The conclusion, which leads with the most serious finding. */
-export function conclusionOf({ rows, trials, assertions }: TrialComparison): VerifyHeadline {
+export function conclusionOf({ rows, steps, trials, assertions }: TrialComparison): VerifyHeadline {
   if (trials.some(({ history }) => history === 'not-linearizable')) {
     const reason = 'That is a bug in this build of etcd, or in etcdsim. Keep the trial with --out, and report it.';
     return { answer: "What the real cluster's clients saw is not linearizable.", reason };
@@ -151,7 +169,9 @@ export function conclusionOf({ rows, trials, assertions }: TrialComparison): Ver
       ? ['Whether the real history is linearizable is undecided; a shorter trial may decide it.']
       : []),
   ];
-  const { answer, reason } = rows.some(({ status }) => status === 'miss') ? disagreement(rows) : agreement(rows);
+  const disagrees =
+    rows.some(({ status }) => status === 'miss') || steps.some(({ outcome }) => outcome === 'disagrees');
+  const { answer, reason } = disagrees ? disagreement(rows, steps) : agreement(rows, steps);
   return problems.length === 0
     ? { answer, reason }
     : { answer: sentences(...problems), reason: sentences(answer, reason) };
@@ -159,7 +179,7 @@ export function conclusionOf({ rows, trials, assertions }: TrialComparison): Ver
 
 const namesOf = (rows: readonly VerifyRow[]): string => listed(rows.map(({ name }) => name));
 
-function disagreement(rows: readonly VerifyRow[]): VerifyHeadline {
+function disagreement(rows: readonly VerifyRow[], steps: readonly StepVerdict[]): VerifyHeadline {
   // The error in multiples of the tolerance. It is NaN for a metric that only one side has, which then comes first.
   const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
   const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
@@ -168,10 +188,15 @@ function disagreement(rows: readonly VerifyRow[]): VerifyHeadline {
     const measured = trials.length === 0 ? 'none' : intervalText(Math.min(...trials), Math.max(...trials), row);
     return `${name}: measured ${measured}, simulated ${intervalText(ciLow, ciHigh, row)}.`;
   });
-  return { answer: `Real etcd and the simulation disagree on ${namesOf(misses)}.`, reason: sentences(...worst) };
+  const missedSteps = steps.filter(({ outcome }) => outcome === 'disagrees');
+  const names = [...missedSteps.map(({ step }) => step), ...misses.map(({ name }) => name)];
+  return {
+    answer: `Real etcd and the simulation disagree on ${listed(names)}.`,
+    reason: sentences(...missedSteps.map(stepMissText), ...worst, durationCaveat(steps)),
+  };
 }
 
-function agreement(rows: readonly VerifyRow[]): VerifyHeadline {
+function agreement(rows: readonly VerifyRow[], steps: readonly StepVerdict[]): VerifyHeadline {
   const having = (wanted: MetricOutcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
   const [agreed, zero, undecided] = [
     having('agrees').length,
@@ -179,11 +204,13 @@ function agreement(rows: readonly VerifyRow[]): VerifyHeadline {
     having('cannot-tell').filter(({ isLowerBound }) => !isLowerBound),
   ];
   const needs = undecided.map(({ name, trialsNeeded }) => `${name} needs --trials ${trialsNeeded}`);
+  const agreedSteps = steps.filter(({ outcome }) => outcome === 'agrees').length;
+  const andSteps = agreedSteps === 0 ? '' : ` and ${counted(agreedSteps, 'step')}`;
   return {
     answer:
       agreed === 0
         ? 'Nothing disagrees, but no metric could have shown it.'
-        : `Real etcd and the simulation agree on ${counted(agreed, 'metric')}.`,
+        : `Real etcd and the simulation agree on ${counted(agreed, 'metric')}${andSteps}.`,
     reason: sentences(
       zero === 0 ? '' : `Not counted: ${zero} that ${zero === 1 ? 'is' : 'are'} 0 on both sides.`,
       undecided.length === 0 ? '' : `To tell an error by a factor of two from chance, ${listed(needs)}.`,

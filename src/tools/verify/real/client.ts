@@ -8,7 +8,7 @@
 import type { Client } from '@grpc/grpc-js';
 import { optionValues, type Streams } from '../../../engine/index.js';
 import { CLIENT_ERRORS, type Outcome, type Request } from '../../../model/api/index.js';
-import { Channel } from '../../../model/client/channel.js';
+import { Channel, type ChannelParts } from '../../../model/client/channel.js';
 import type { ClientConfig } from '../../../model/client/config.js';
 import type {
   PickableSubconnection,
@@ -21,13 +21,14 @@ import { SetUpWatch } from '../../../model/client/set-up-watch.js';
 import type { Subconnection } from '../../../model/client/subconnection.js';
 import { policyNamed } from '../../../run/cluster.js';
 import { nowUs } from './clock.js';
-import { openConnection } from './etcd-grpc.js';
+import { openConnection, openStream } from './etcd-grpc.js';
 import { RealSubconnection } from './subconnection.js';
 
 interface ProgramParts {
   readonly name: string;
-  /** The `host:port` of each endpoint. */
-  readonly endpoints: ReadonlyMap<string, string>;
+  readonly endpoints: readonly string[];
+  /** The `host:port` at which this program reaches a member. */
+  readonly addressOf: (endpoint: string) => string;
   /** The members' names by their ids. */
   readonly names: ReadonlyMap<string, string>;
   readonly config: ClientConfig;
@@ -45,13 +46,15 @@ const CLOCK = {
 export class RealProgram {
   /** Tracks whether the channels have connected, and the balancer's first status polls have returned. */
   readonly setUp = new SetUpWatch(CLOCK);
-  private readonly parts: ProgramParts;
+  private parts: ProgramParts;
   private readonly policy: PickerPolicy;
-  private readonly channels: Channel[] = [];
+  /** Each channel, with the function that makes its parts for the current endpoints. */
+  private readonly channels = new Map<Channel, () => ChannelParts>();
   /** For the balancer's status polls, by endpoint. */
   private readonly probes = new Map<string, Channel>();
   /** For watches and keep-alives, by endpoint. */
   private readonly connections = new Map<string, Client>();
+  private readonly streams = new Set<ReturnType<typeof openStream>>();
   /** The balancer's state for all channels, created on first use. It is boxed, since the value may be undefined. */
   private shared: { readonly value: unknown } | undefined = undefined;
   private isClosed = false;
@@ -72,12 +75,54 @@ export class RealProgram {
   /** A connection to one member for streaming calls, which bypasses the channels and the balancer. */
   connectionTo(endpoint: string): Client {
     const { connections, parts } = this;
-    if (!connections.has(endpoint)) connections.set(endpoint, openConnection(parts.endpoints.get(endpoint)!));
+    if (!connections.has(endpoint)) connections.set(endpoint, openConnection(parts.addressOf(endpoint)));
     return connections.get(endpoint)!;
+  }
+
+  /** Opens a watch or keep-alive stream at one member. @param requiresLeader whether a member without a leader closes it */
+  openStream(
+    endpoint: string,
+    method: 'Watch' | 'LeaseKeepAlive',
+    requiresLeader: boolean,
+  ): ReturnType<typeof openStream> {
+    const stream = openStream(this.connectionTo(endpoint), method, requiresLeader);
+    this.streams.add(stream);
+    return stream.once('status', () => this.streams.delete(stream));
   }
 
   /** Opens a channel. Its calls wait until one of its connections is ready. */
   dial(name: string): Channel {
+    const partsOf = (): ChannelParts => this.channelParts(name);
+    const channel = new Channel(partsOf());
+    this.channels.set(channel, partsOf);
+    channel.connect();
+    return channel;
+  }
+
+  /**
+   * Switches all channels to other endpoints. Their policies start afresh, as in the simulator.
+   *
+   * @returns a function that closes the old connections, and cancels the streams on them
+   */
+  setEndpoints(endpoints: ProgramParts['endpoints']): () => void {
+    const [probes, streams] = [[...this.probes.values()], [...this.streams]];
+    this.parts = { ...this.parts, endpoints };
+    this.shared = undefined;
+    this.probes.clear();
+    const closings = [...this.channels].map(([channel, partsOf]) => channel.reopen(partsOf()));
+    return () => {
+      for (const probe of probes) probe.close();
+      for (const close of closings) close();
+      for (const stream of streams) stream.cancel();
+    };
+  }
+
+  close(): void {
+    this.isClosed = true;
+    for (const channel of [...this.channels.keys(), ...this.probes.values()]) channel.close();
+  }
+
+  private channelParts(name: string): ChannelParts {
     const { policy } = this;
     const env = this.envOf(name);
     const shared = (): unknown => {
@@ -87,7 +132,7 @@ export class RealProgram {
       }
       return this.shared.value;
     };
-    const channel = new Channel({
+    return {
       clock: CLOCK,
       endpoints: env.endpoints,
       newSubconnection: this.newSubconnection,
@@ -97,20 +142,12 @@ export class RealProgram {
         const watched = this.setUp.watchChannel(control);
         return policy.remember?.(watched, env, shared());
       },
-    });
-    this.channels.push(channel);
-    channel.connect();
-    return channel;
-  }
-
-  close(): void {
-    this.isClosed = true;
-    for (const channel of [...this.channels, ...this.probes.values()]) channel.close();
+    };
   }
 
   private readonly newSubconnection = (endpoint: string, changed: (of: Subconnection) => void): Subconnection => {
-    const { endpoints, names, config } = this.parts;
-    const dialling = { address: endpoints.get(endpoint)!, names, config, changed: () => changed(subconnection) };
+    const { addressOf, names, config } = this.parts;
+    const dialling = { address: addressOf(endpoint), names, config, changed: () => changed(subconnection) };
     // The cast is safe: only unary calls go through these channels.
     const subconnection = new RealSubconnection(endpoint, dialling) as unknown as Subconnection;
     return subconnection;
@@ -123,7 +160,7 @@ export class RealProgram {
       get nowUs() {
         return nowUs();
       },
-      endpoints: [...endpoints.keys()],
+      endpoints,
       options: optionValues(this.policy.options ?? {}, config.balancer.options),
       startsUniformly: config.release?.startsUniformly,
       startDialTimer: config.release?.hasHappyEyeballs ? this.startDialTimer : undefined,
@@ -133,7 +170,7 @@ export class RealProgram {
         (endpoint, timeoutUs, done) => void call(this.probe(endpoint), { kind: 'status' }, timeoutUs).then(done),
       ),
       repick: () => {
-        for (const channel of this.channels) channel.repick();
+        for (const channel of this.channels.keys()) channel.repick();
       },
       panic: () => this.close(),
     };

@@ -1,16 +1,20 @@
 /*
  * Starts real etcd processes for a scenario, and kills, pauses and restarts them for its faults. Raft roles are read from their
  * logs. The `network` gives each member its addresses, and applies the scenario's delays.
+ *
+ * The *founders* start the cluster. A *spare* member starts outside of it, and gets a process only when an operator adds it.
  */
 
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RaftSettings } from '../../../model/etcd/config.js';
+import { CONNECTION_REFUSED } from '../../../model/faults/fault.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, TrialFailed, until } from './clock.js';
-import { ask, type Reply } from './etcd-grpc.js';
+import { ask, type ListedMember, type Reply, refusal } from './etcd-grpc.js';
 import type { RealNetwork } from './links.js';
 import { type CommandLine, hasEnded, type Processes, signalAndWait } from './processes.js';
 
@@ -30,6 +34,12 @@ interface ClusterParts {
   readonly command: (member: string) => CommandLine;
 }
 
+/** What a new member logs before it exits, if the peer that it has asked is unreachable or has yet to apply the addition. */
+const JOINED_TOO_EARLY =
+  /cannot fetch cluster info|error validating peerURLs|incompatible with current running cluster/;
+/** The wait until such a member is started again. Source: systemd's default for RestartSec. */
+const JOIN_AGAIN_MS = 100;
+
 /** One member: a data folder, and a process that can be killed, paused and started again. */
 export class RealMember {
   readonly name: string;
@@ -37,14 +47,16 @@ export class RealMember {
   raft: RaftSettings;
   /** The last role that its current process has logged. */
   role: RoleChange | undefined = undefined;
-  /** In decimal; '' until the cluster has started. */
-  id = '';
+  /** In decimal. Until the member is a part of the cluster, it has an id that etcd does not know. */
+  id = '1';
+  /** Its place in the member list, as far as the operator knows. */
+  standing: 'voter' | 'learner' | 'outside' = 'voter';
+  /** Its `--initial-cluster-state`; undefined while its machine is empty and waits to be added. */
+  clusterState: 'new' | 'existing' | undefined = 'new';
   private readonly cluster: RealCluster;
   private child: ChildProcess | undefined = undefined;
   private lastLine = '';
   private isExitExpected = false;
-  /** The functions that end crashes and stops without a duration. The fault `restart` calls them. */
-  readonly endedByRestart: (() => void | Promise<void>)[] = [];
   /** How many overlapping faults keep the member down, and how many keep it paused. */
   private readonly faults = { down: 0, paused: 0 };
 
@@ -62,6 +74,11 @@ export class RealMember {
     return this.child !== undefined && !hasEnded(this.child);
   }
 
+  /** A learner logs that it follows too, but does not count. */
+  get isFollower(): boolean {
+    return this.role?.role === 'follower' && this.standing === 'voter';
+  }
+
   get dataFolder(): string {
     return join(this.cluster.parts.processes.folder, `${this.cluster.token}-${this.name}`);
   }
@@ -71,30 +88,34 @@ export class RealMember {
     return `http://${this.cluster.parts.network.placeOf(this.name).directAddress}`;
   }
 
-  /** A message with its last log line, if it has exited unexpectedly. */
+  get peerUrl(): string {
+    return `http://${this.cluster.parts.network.placeOf(this.name).peerAddress}`;
+  }
+
+  /** A message with its last log line, if it has exited unexpectedly. A removed member is expected to exit. */
   get failure(): string | undefined {
-    return this.isUp || this.isExitExpected ? undefined : `${this.name} has exited: ${this.lastLine}`;
+    const isExpected = this.isExitExpected || this.standing === 'outside';
+    return this.isUp || isExpected ? undefined : `${this.name} has exited: ${this.lastLine}`;
   }
 
   /**
-   * Starts the process, unless it is running or a fault keeps it down.
+   * Starts the process, unless it is running, a fault keeps it down, or the member has yet to be added.
    *
    * @param ownFlags override the cluster's flags, for example for a member that joins later
    */
   start(ownFlags: Readonly<Record<string, string>> = {}): void {
-    if (this.isUp || this.faults.down > 0) return;
+    if (this.isUp || this.faults.down > 0 || this.clusterState === undefined) return;
     const { cluster, name } = this;
     const { processes, network, command } = cluster.parts;
     const placement = network.placeOf(name);
     const flags = {
       name,
       'data-dir': this.dataFolder,
-      'initial-cluster': cluster.members
-        .map(({ name }) => `${name}=http://${network.placeOf(name).peerAddress}`)
-        .join(),
+      'initial-cluster': cluster.listed.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(),
+      'initial-cluster-state': this.clusterState,
       'initial-cluster-token': cluster.token,
       'listen-peer-urls': `http://${placement.listensForPeers}`,
-      'initial-advertise-peer-urls': `http://${placement.peerAddress}`,
+      'initial-advertise-peer-urls': this.peerUrl,
       'listen-client-urls': `http://${placement.listensForClients}`,
       'advertise-client-urls': this.url,
       logger: 'zap',
@@ -107,7 +128,25 @@ export class RealMember {
     this.child.once('exit', () => {
       this.role = undefined;
     });
+    this.child.once('close', () => {
+      if (this.failure === undefined || !JOINED_TOO_EARLY.test(this.lastLine)) return;
+      this.isExitExpected = true;
+      setTimeout(() => processes.isStopped || this.start(ownFlags), JOIN_AGAIN_MS);
+    });
     if (this.faults.paused > 0) this.child.kill('SIGSTOP');
+  }
+
+  /** Kills the process and deletes its data. No other process starts until `join` is called. */
+  async wipe(): Promise<void> {
+    this.clusterState = undefined;
+    await this.end('SIGKILL');
+    rmSync(this.dataFolder, { recursive: true, force: true });
+  }
+
+  /** Starts a member that the cluster has added. */
+  join(): void {
+    this.clusterState = 'existing';
+    this.start();
   }
 
   /** Sends a signal, and waits until the process has ended. */
@@ -137,9 +176,15 @@ export class RealMember {
     };
   }
 
-  /** Makes one gRPC call to the member on a new connection, as etcdctl would. @throws Error if the call fails */
-  ask(method: Parameters<typeof ask>[1]['method'], message: object = {}, timeoutUs = 5e6): Promise<Reply> {
+  /** Makes one gRPC call to the member on a new connection, as etcdctl would. @throws CallFailed */
+  async ask(method: Parameters<typeof ask>[1]['method'], message: object = {}, timeoutUs = 5e6): Promise<Reply> {
+    this.demandProcess();
     return ask(new URL(this.url).host, { method, message, timeoutUs });
+  }
+
+  /** Call this before connecting, since the port of a member that is down might belong to another program. @throws CallFailed */
+  demandProcess(): void {
+    if (!this.isUp) throw refusal(CONNECTION_REFUSED);
   }
 
   private readonly onLogLine = (line: string): void => {
@@ -175,10 +220,19 @@ function flagsOf(raft: RaftSettings): Readonly<Record<string, string | number | 
 /** The wait until all peer streams are open. A member dials its peers again every 100 ms. */
 const SETTLE_MS = 500;
 
+/** A little longer than the 5 s for which --strict-reconfig-check requires members to be connected. */
+export const LONG_CONNECTED_US = 5_100_000;
+
 /** Real members of etcd, as a scenario describes them. */
 export class RealCluster {
   readonly parts: ClusterParts;
+  /** All of the scenario's members, including the spare ones. */
   readonly members: readonly RealMember[];
+  readonly founders: readonly RealMember[];
+  /** The members' names by their ids. A replaced member has had several ids. */
+  readonly names = new Map<string, string>();
+  /** The time by which all founders were connected to each other. */
+  connectedUs = 0;
   /** In chronological order. */
   readonly roles: RoleChange[] = [];
   /** The `--initial-cluster-token`, with which these members reject the members of any other cluster. */
@@ -187,16 +241,22 @@ export class RealCluster {
   private constructor({ members }: ResolvedScenario['cluster'], parts: ClusterParts) {
     this.parts = parts;
     this.members = members.map(({ name, raft }) => new RealMember(this, name, raft));
+    this.founders = this.members.filter((_, i) => !members[i]!.spare);
+    for (const spare of this.members.filter((member) => !this.founders.includes(member))) {
+      spare.standing = 'outside';
+      spare.clusterState = undefined;
+    }
   }
 
-  /** Starts the members, and waits until all follow the scenario's leader. @throws TrialFailed */
+  /** Starts the founders, and waits until all follow the scenario's leader. @throws TrialFailed */
   static async start(config: ResolvedScenario['cluster'], parts: ClusterParts): Promise<RealCluster> {
     const cluster = new RealCluster(config, parts);
-    for (const member of cluster.members) member.start();
+    for (const member of cluster.founders) member.start();
     await cluster.settle(undefined);
-    parts.network.learnIds(new Map(cluster.members.map(({ name, id }) => [name, BigInt(id).toString(16)])));
+    for (const founder of cluster.founders) cluster.announceId(founder);
     await sleep(SETTLE_MS);
     await cluster.settle(cluster.members.find(({ name }) => name === config.leader));
+    cluster.connectedUs = nowUs();
     return cluster;
   }
 
@@ -206,21 +266,43 @@ export class RealCluster {
     return leaders.sort((a, b) => b.role!.term - a.role!.term)[0];
   }
 
-  /** The members' names by their ids. */
-  get names(): ReadonlyMap<string, string> {
-    return new Map(this.members.map(({ id, name }) => [id, name]));
+  /** The voters and learners. */
+  get listed(): readonly RealMember[] {
+    return this.members.filter(({ standing }) => standing !== 'outside');
   }
 
-  /** Waits until all members follow one leader and have caught up, and records their ids. Moves the leadership to `wanted`. */
+  /** Updates one member's standing and id from a member list that etcd has returned. */
+  readMemberList(member: RealMember, list: readonly ListedMember[]): void {
+    const entry = list.find(({ peerUrls }) => peerUrls.includes(member.peerUrl));
+    // A removed id never returns, so a list that still has it comes from a member that has yet to apply the removal.
+    const isOutdated = member.standing === 'outside' && entry?.id === member.id;
+    if (isOutdated) return;
+    if (entry === undefined) {
+      member.standing = 'outside';
+      return;
+    }
+    member.standing = entry.isLearner ? 'learner' : 'voter';
+    member.id = entry.id;
+    this.announceId(member);
+  }
+
+  /** Lets the clients and the network recognise a member by its id. */
+  private announceId({ name, id }: RealMember): void {
+    this.names.set(id, name);
+    this.parts.network.learnId(name, BigInt(id).toString(16));
+  }
+
+  /** Waits until all founders follow one leader and have caught up, and records their ids. Moves the leadership to `wanted`. */
   private async settle(wanted: RealMember | undefined): Promise<void> {
-    const program = basename(this.parts.command(this.members[0]!.name).at(-1)!);
+    const { founders } = this;
+    const program = basename(this.parts.command(founders[0]!.name).at(-1)!);
     await until(`the members of ${program} to follow ${wanted?.name ?? 'a leader'}`, async () => {
-      const failure = this.members.find(({ failure }) => failure !== undefined)?.failure;
+      const failure = founders.find(({ failure }) => failure !== undefined)?.failure;
       if (failure !== undefined) throw new TrialFailed(failure);
       // Call no member before it has logged a role: until then, its port might belong to another program.
-      if (this.leader === undefined || this.members.some(({ role }) => role === undefined)) return false;
-      const statuses = await Promise.all(this.members.map((member) => member.ask('Status', {}, 1e6)));
-      for (const [i, member] of this.members.entries()) member.id = statuses[i]!.header.memberId;
+      if (this.leader === undefined || founders.some(({ role }) => role === undefined)) return false;
+      const statuses = await Promise.all(founders.map((member) => member.ask('Status', {}, 1e6)));
+      for (const [i, member] of founders.entries()) member.id = statuses[i]!.header.memberId;
       const { leader } = this;
       const isFollowed = statuses.every(
         (each) => each.leader === leader.id && each.raftAppliedIndex === statuses[0]!.raftIndex,

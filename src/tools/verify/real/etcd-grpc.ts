@@ -5,6 +5,7 @@
  * simulator stores a value as a short text and a size; on the wire, the text is padded with spaces to that size.
  */
 
+import { promisify } from 'node:util';
 import { type ChannelOptions, Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type {
@@ -32,7 +33,7 @@ const { root } = protobuf.parse(`
   }
   message RangeRequest {
     string key = 1; string range_end = 2; int64 limit = 3; int64 revision = 4; bool serializable = 7; bool keys_only = 8;
-    bool count_only = 9;
+    bool count_only = 9; int64 max_create_revision = 13;
   }
   message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; int64 count = 4; }
   message RangeStreamResponse { RangeResponse part = 1; }
@@ -82,7 +83,9 @@ const { root } = protobuf.parse(`
   message Alarm { uint64 member_id = 1; int32 alarm = 2; }
   message AlarmRequest { int32 action = 1; uint64 member_id = 2; int32 alarm = 3; }
   message AlarmResponse { Header header = 1; repeated Alarm alarms = 2; }
-  message Member { uint64 id = 1; bool is_learner = 5; }
+  message Member { uint64 id = 1; repeated string peer_urls = 3; bool is_learner = 5; }
+  message MemberListRequest {}
+  message MemberListResponse { Header header = 1; repeated Member members = 2; }
   message MemberAddRequest { repeated string peer_urls = 1; bool is_learner = 2; }
   message MemberAddResponse { Header header = 1; Member member = 2; repeated Member members = 3; }
   message MemberRemoveRequest { uint64 id = 1; }
@@ -106,6 +109,7 @@ const SERVICES = {
   MoveLeader: 'Maintenance',
   Defragment: 'Maintenance',
   Alarm: 'Maintenance',
+  MemberList: 'Cluster',
   MemberAdd: 'Cluster',
   MemberRemove: 'Cluster',
   MemberPromote: 'Cluster',
@@ -114,8 +118,9 @@ export type Method = keyof typeof SERVICES;
 
 type StoredKey = Readonly<Record<'key' | 'createRevision' | 'modRevision' | 'version' | 'value' | 'lease', string>>;
 
-interface ListedMember {
+export interface ListedMember {
   readonly id: string;
+  readonly peerUrls: readonly string[];
   readonly isLearner: boolean;
 }
 
@@ -236,13 +241,58 @@ function codeName(code: status): StatusCode {
   return status[code].toLowerCase().replace(/(?:^|_)(.)/g, (_, letter: string) => letter.toUpperCase()) as StatusCode;
 }
 
-/** Makes one call on a new connection, as etcdctl does. @throws Error if it fails */
+/** A call to a real member has failed. The message is etcd's or gRPC's own. */
+export class CallFailed extends Error {
+  override readonly name = 'CallFailed';
+  readonly response: ErrorResponse;
+
+  constructor(response: ErrorResponse) {
+    super(response.text);
+    this.response = response;
+  }
+}
+
+/** A refusal that the operator finds without an answer from etcd, such as that there is no leader to ask. */
+export function refusal(text: string): CallFailed {
+  return new CallFailed({ kind: 'error', code: 'FailedPrecondition', text });
+}
+
+/** Makes one call on a new connection, as etcdctl does. @throws CallFailed */
 export async function ask(address: string, call: Call): Promise<Reply> {
   const connection = openConnection(address);
   const reply = await new Promise<Reply | ErrorResponse>((done) => send(connection, call, done));
   connection.close();
-  if ('kind' in reply) throw new Error(reply.text);
+  if ('kind' in reply) throw new CallFailed(reply);
   return reply;
+}
+
+/** grpc-js would keep only 64 KiB in flight. Go's client raises its window to this size. Source: grpc-go, bdp_estimator.go (bdpLimit). */
+const SNAPSHOT_WINDOW_BYTES = 16 * 2 ** 20;
+
+/** Receives a member's whole database, as `etcdctl snapshot save` does, but only counts the bytes. */
+export async function receiveSnapshot(
+  address: string,
+  dialTimeoutUs: number,
+): Promise<{ readonly bytes: number; readonly error?: string }> {
+  const connection = openConnection(address, { 'grpc-node.flow_control_window': SNAPSHOT_WINDOW_BYTES });
+  let bytes = 0;
+  try {
+    await promisify(connection.waitForReady.bind(connection))(Date.now() + dialTimeoutUs / 1000);
+    const path = '/etcdserverpb.Maintenance/Snapshot';
+    const sizes = connection.makeServerStreamRequest(
+      path,
+      (empty: Buffer) => empty,
+      ({ length }) => length,
+      Buffer.alloc(0),
+    );
+    for await (const size of sizes) bytes += size;
+    return { bytes };
+  } catch (error) {
+    const { details, message } = error as Partial<ServiceError> & Error;
+    return { bytes, error: details ?? message };
+  } finally {
+    connection.close();
+  }
 }
 
 /** A simulated value is an identifying text and a size. This cuts the text to that size, so a very small value may not be unique. */

@@ -8,6 +8,7 @@
 
 import { Simulator } from '../../../engine/index.js';
 import type { Cut } from '../../../model/faults/cut-link.js';
+import { saveSnapshot } from '../../../model/faults/save-snapshot.js';
 import { Network } from '../../../model/network/index.js';
 import { LOST } from '../../../model/network/netem.js';
 import type { Traffic } from '../../../model/network/types.js';
@@ -21,6 +22,8 @@ export interface Topology {
   readonly members: readonly string[];
   /** The host of each program that uses etcd. */
   readonly programHosts: readonly string[];
+  /** The hosts from which members are called: the `programHosts`, and then any others on which a backup may run. */
+  readonly callerHosts: readonly string[];
   /** The zone of each member. */
   readonly zones: Readonly<Record<string, Site>>;
   readonly seed: string;
@@ -30,7 +33,11 @@ export function topologyOf(scenario: ResolvedScenario): Topology {
   const { cluster, network, seed } = scenario;
   const members = cluster.members.map(({ name }) => name);
   const zones = Object.fromEntries(members.map((name) => [name, zoneAround(scenario, name)]));
-  return { network, members, programHosts: apiserverHosts(scenario), zones, seed };
+  const programHosts = apiserverHosts(scenario);
+  const hasBackups = scenario.faults.some(({ action }) => action === saveSnapshot.name);
+  const otherHosts = network.hosts.map(({ name }) => name).filter((host) => !programHosts.includes(host));
+  const callerHosts = hasBackups ? [...programHosts, ...otherHosts] : programHosts;
+  return { network, members, programHosts, callerHosts, zones, seed };
 }
 
 /** What a fault does to the network. */
@@ -62,14 +69,14 @@ export interface MemberPlacement {
 /** A network with a scenario's delays and losses, between processes of this machine. */
 export interface RealNetwork {
   placeOf(member: string): MemberPlacement;
-  /** Where a program, numbered from 0, reaches a member. */
-  clientAddress(member: string, program: number): string;
+  /** Where a member is reached from the host with this index in `Topology.callerHosts`. */
+  clientAddress(member: string, caller: number): string;
   /** Applies a change. @returns a function that undoes it */
   change(change: LinkChange): () => void;
   /** Drops the TCP state of a member's host, as a reboot does. */
   reboot(member: string): Promise<void>;
-  /** Tells the network each member's hexadecimal id, by name, so that it can recognise the sender of peer traffic. */
-  learnIds(ids: ReadonlyMap<string, string>): void;
+  /** Tells the network a member's hexadecimal id, so that it can recognise the sender of peer traffic. */
+  learnId(member: string, id: string): void;
   /** How much later than due packets were forwarded since the last call, on average, µs. */
   lateness(): Promise<number>;
   close(): void;

@@ -18,8 +18,9 @@ import { groupsOf } from '../../../model/etcd/database/prefill.js';
 import type { ExistingKeys } from '../../../model/workload/existing-keys.js';
 import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite, kindOf } from '../../../run/measuring/request-tracker.js';
-import { chosenWorkload } from '../../../run/workload.js';
+import { chosenWorkload, DRAIN_US } from '../../../run/workload.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
+import { firstEndpoints } from '../../../scenario/placement.js';
 import { call, RealProgram } from './client.js';
 import { nowUs, WallClockSimulator } from './clock.js';
 import type { RealCluster, RealMember } from './etcd-cluster.js';
@@ -28,10 +29,20 @@ import { GoDriver, type RealClient } from './go-driver.js';
 import { nodeClient } from './node-client.js';
 import { prefill, sendOrFail, type Writer, writeKeys } from './prefill.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
-import { endpointsOf } from './workload.js';
 
 type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation[Key] };
 type Balancer = ClientConfig['balancer'];
+
+/** The client in whose name the history has an operator's requests. */
+const OPERATOR = 'operator';
+
+/** The members that a program knows, and the `host:port` at which it reaches each. */
+interface Reach {
+  readonly endpoints: readonly string[];
+  readonly addressOf: (member: string) => string;
+}
+
+const programName = (index: number): string => `apiserver${index + 1}`;
 
 /** With the same seed, the workload draws the same operations as in the simulation. */
 export class RealLoad implements RealWorkload {
@@ -40,6 +51,8 @@ export class RealLoad implements RealWorkload {
   private readonly simulator: WallClockSimulator;
   /** By name and balancer. */
   private readonly programs = new Map<string, RealProgram>();
+  /** The current endpoints of each of the scenario's programs. */
+  private readonly endpoints: (readonly string[])[];
   /** All requests, including those of `prepare`, timed by the machine's clock. */
   private readonly history: Operation[] = [];
   private readonly driver: GoDriver | undefined;
@@ -63,6 +76,7 @@ export class RealLoad implements RealWorkload {
   ) {
     this.scenario = scenario;
     this.cluster = cluster;
+    this.endpoints = Array.from({ length: scenario.cluster.apiservers }, (_, i) => firstEndpoints(scenario, i));
     this.simulator = new WallClockSimulator(seed);
     this.driver = driver === undefined ? undefined : new GoDriver(driver, cluster, this.simulator);
   }
@@ -81,22 +95,20 @@ export class RealLoad implements RealWorkload {
 
   /** Writes the prefill and the workload's keys at the leader, and waits until every member has them. */
   private async fillDatabase(existingKeys: readonly ExistingKeys[]): Promise<void> {
-    const { leader, members } = this.cluster;
+    const { leader, founders } = this.cluster;
     const database = this.scenario.cluster.prefill;
     if (database === undefined && existingKeys.length === 0) return;
-    const writer = this.writerAt(leader ?? members[0]!);
+    const writer = this.writerAt(leader ?? founders[0]!);
     if (database !== undefined) await prefill(writer, database);
     for (const group of keysToAdd(database, existingKeys)) await writeKeys(writer, group);
     // A member responds to a linearizable read only when it has applied all earlier writes.
-    for (const member of members) await sendOrFail(this.writerAt(member), { kind: 'range', key: '~' });
+    for (const member of founders) await sendOrFail(this.writerAt(member), { kind: 'range', key: '~' });
   }
 
   /** A client of one member, without the scenario's delays. */
   private writerAt({ name, url }: RealMember): Writer {
-    const program = this.program(`prefill/${name}`, new Map([[name, new URL(url).host]]), {
-      name: 'pick-first',
-      options: {},
-    });
+    const reach = { endpoints: [name], addressOf: () => new URL(url).host };
+    const program = this.program(`prefill/${name}`, reach, { name: 'pick-first', options: {} });
     const channel = program.dial('prefill');
     return {
       send: (request) => this.send('prefill', request, (stored) => call(channel, stored, 60e6)),
@@ -112,19 +124,21 @@ export class RealLoad implements RealWorkload {
    */
   private async clientsSetUp(): Promise<void> {
     const standIns = Array.from({ length: this.driver ? this.scenario.cluster.apiservers : 0 }, (_, i) =>
-      this.program(`stand-in${i + 1}`, this.addressesFor(i), { name: 'pick-leader', options: {} }),
+      this.program(`stand-in${i + 1}`, this.reachOf(i), { name: 'pick-leader', options: {} }),
     );
     for (const standIn of standIns) standIn.dial('set-up');
-    const names = this.cluster.members.map(({ name }) => name);
+    const names = this.cluster.founders.map(({ name }) => name);
     const isDone = (): boolean => [...this.programs.values()].every(({ setUp }) => setUp.isDone(names));
     for (const deadlineUs = nowUs() + SET_UP_LIMIT_US; nowUs() < deadlineUs && !isDone(); ) await sleep(10);
     for (const standIn of standIns) standIn.close();
   }
 
-  /** The address of each member that the clients on one host know. */
-  private addressesFor(hostIndex: number): ReadonlyMap<string, string> {
+  private reachOf(programIndex: number): Reach {
     const { network } = this.cluster.parts;
-    return new Map(endpointsOf(this.scenario, hostIndex).map((name) => [name, network.clientAddress(name, hostIndex)]));
+    return {
+      endpoints: this.endpoints[programIndex]!,
+      addressOf: (member) => network.clientAddress(member, programIndex),
+    };
   }
 
   run(startUs: number): Promise<void> {
@@ -133,6 +147,18 @@ export class RealLoad implements RealWorkload {
       this.done = done;
       this.simulator.resume(this.begin);
     });
+  }
+
+  async changeEndpoints(index: number, members: readonly string[]): Promise<void> {
+    this.endpoints[index] = members;
+    const own = [...this.programs.values()].filter(({ name }) => name === programName(index));
+    const closings = own.map((program) => program.setEndpoints(members));
+    await sleep(DRAIN_US / 1000);
+    for (const close of closings) close();
+  }
+
+  recordOperator(request: Request): (outcome: Outcome) => void {
+    return this.record(OPERATOR, request, () => {});
   }
 
   end(): WorkloadRecord {
@@ -146,7 +172,7 @@ export class RealLoad implements RealWorkload {
     }));
     for (const program of this.programs.values()) program.close();
     return {
-      requests: history.filter(({ invokedUs }) => invokedUs >= 0).map(requestOf),
+      requests: history.filter(({ invokedUs, client }) => invokedUs >= 0 && client !== OPERATOR).map(requestOf),
       history,
       ...(this.driver && { reported: this.reported }),
     };
@@ -156,23 +182,23 @@ export class RealLoad implements RealWorkload {
   private env(): WorkloadEnv {
     const { scenario, simulator } = this;
     const programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
-      const addresses = this.addressesFor(i);
       const program: Pick<ClientProgram, 'endpoints' | 'newClient'> = {
-        endpoints: [...addresses.keys()],
+        endpoints: this.endpoints[i]!,
         newClient: (name, balancer = scenario.client.balancer, { isObserver = false } = {}) => {
-          const owner = `apiserver${i + 1}`;
+          const owner = programName(i);
+          const reach = this.reachOf(i);
           // An observer, which only measures, always uses grpc-js. clientv3 is pinned to a member by giving it only that address.
           if (this.driver !== undefined && !isObserver) {
-            const pinnedAddress = addresses.get(String(balancer.options['to']));
+            const pinned = reach.endpoints.find((member) => member === balancer.options['to']);
             return this.recordingClient(
               `${owner}/${name}`,
-              this.driver.newClient(pinnedAddress ? [pinnedAddress] : [...addresses.values()], {
+              this.driver.newClient((pinned ? [pinned] : reach.endpoints).map(reach.addressOf), {
                 ...scenario.client,
                 balancer,
               }),
             );
           }
-          const program = this.program(owner, addresses, balancer);
+          const program = this.program(owner, reach, balancer);
           return this.recordingClient(
             `${owner}/${name}`,
             nodeClient({ program, channel: program.dial(name), simulator, isObserver }),
@@ -197,10 +223,10 @@ export class RealLoad implements RealWorkload {
     return { simulator, programs, openRequests, ...reports, done: () => this.done() } as unknown as WorkloadEnv;
   }
 
-  private program(name: string, endpoints: ReadonlyMap<string, string>, balancer: Balancer): RealProgram {
+  private program(name: string, reach: Reach, balancer: Balancer): RealProgram {
     const key = JSON.stringify([name, balancer]);
     const config = { ...this.scenario.client, balancer };
-    const parts = { name, endpoints, names: this.cluster.names, config, streams: this.simulator.streams };
+    const parts = { name, ...reach, names: this.cluster.names, config, streams: this.simulator.streams };
     if (!this.programs.has(key)) this.programs.set(key, new RealProgram(parts));
     return this.programs.get(key)!;
   }

@@ -3,7 +3,7 @@
  *
  * Each etcd member has a namespace, and the *harness* (this process, with all clients) has another. A VXLAN tunnel leads from
  * each of them to the *packet switch*, a process that delays and drops packets; the veth pair `under` carries the tunnels. Each
- * host has an address in several subnets: one for peers, one per client *program*, and a *direct* one without delays
+ * host has an address in several subnets: one for peers, one per host that calls members, and a *direct* one without delays
  * (packets.ts).
  */
 
@@ -77,8 +77,8 @@ export class Namespaces implements RealNetwork {
     };
   }
 
-  clientAddress(member: string, program: number): string {
-    return `${addressOf(program + 1, this.hostOf(member))}:${CLIENT_PORT}`;
+  clientAddress(member: string, caller: number): string {
+    return `${addressOf(caller + 1, this.hostOf(member))}:${CLIENT_PORT}`;
   }
 
   change(change: LinkChange): () => void {
@@ -95,7 +95,7 @@ export class Namespaces implements RealNetwork {
     await this.boot(member);
   }
 
-  learnIds(): void {}
+  learnId(): void {}
 
   async lateness(): Promise<number> {
     return (await this.ask({ kind: 'lateness' })) as number;
@@ -125,7 +125,7 @@ export class Namespaces implements RealNetwork {
   }
 
   private tunnelSetupCommands(host: number): readonly string[] {
-    const subnets = [PEER_SUBNET, DIRECT_SUBNET, ...this.topology.programHosts.map((_, i) => i + 1)];
+    const subnets = [PEER_SUBNET, DIRECT_SUBNET, ...this.topology.callerHosts.map((_, i) => i + 1)];
     return [
       ...subnets.map((subnet) => `address add ${addressOf(subnet, host)}/24 dev tunnel${host} noprefixroute`),
       `link set tunnel${host} arp off up`,

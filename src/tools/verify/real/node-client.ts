@@ -13,7 +13,7 @@ import type { EtcdClient } from '../../../model/client/index.js';
 import { LeaseStream, type Renewal } from '../../../model/client/lease-stream.js';
 import { call, type RealProgram } from './client.js';
 import type { WallClockSimulator } from './clock.js';
-import { eventOf, openStream, outcomeOf, type Reply } from './etcd-grpc.js';
+import { eventOf, outcomeOf, type Reply } from './etcd-grpc.js';
 import type { RealClient } from './go-driver.js';
 
 interface ClientParts {
@@ -53,7 +53,7 @@ function leaseStream({ program, channel, simulator }: ClientParts): LeaseStream<
     simulator,
     newCall: (request, { done: ended }) => ({ request, ended }),
     async open({ message, ended }, opened) {
-      const stream = openStream(program.connectionTo(await pickMember(channel)), 'LeaseKeepAlive', true);
+      const stream = program.openStream(await pickMember(channel), 'LeaseKeepAlive', true);
       stream.on('data', (reply: Reply) => {
         const response = outcomeOf({ kind: 'lease-keep-alive', leaseId: 0 }, reply, program.names);
         simulator.resume(() => message(response as LeaseResponse));
@@ -72,14 +72,14 @@ function openWatch(
   handlers: Parameters<Watch>[1],
 ): ReturnType<Watch> {
   let { startRevision = 0 } = options;
-  let stream: ReturnType<typeof openStream> | undefined;
+  let stream: ReturnType<RealProgram['openStream']> | undefined;
   let isOver = false;
   const cancel = (): void => {
     isOver = true;
     stream?.cancel();
   };
   const watchUntilClosed = (member: string): Promise<unknown> => {
-    const opened = openStream(program.connectionTo(member), 'Watch', options.requiresLeader ?? false);
+    const opened = program.openStream(member, 'Watch', options.requiresLeader ?? false);
     opened.write({ create: { ...options, startRevision } });
     opened.on('data', (reply: Reply) => {
       const revision = Number(reply.header.revision);

@@ -32,7 +32,7 @@ const LARGE = { bytes: 32_000, calls: 15, pauseMs: 5 } as const;
 /** The time between two small calls while the workload runs. */
 const SMALL_CALL_INTERVAL_MS = 100;
 
-/** Connections to all members, either through the switch or around it, and the latencies of small and large calls on them, ms. */
+/** Connections to the initial members, either through the switch or around it, and the latencies of small and large calls on them, ms. */
 interface Route {
   readonly connections: readonly Client[];
   readonly small: number[];
@@ -48,7 +48,7 @@ export class OverheadMeter {
   private readonly routes: readonly [bypass: Route, switched: Route];
 
   private constructor(cluster: RealCluster) {
-    const places = cluster.members.map(({ name }) => cluster.parts.network.placeOf(name));
+    const places = cluster.founders.map(({ name }) => cluster.parts.network.placeOf(name));
     const route = (address: 'bypassAddress' | 'directAddress'): Route => ({
       connections: places.map((place) => openConnection(place[address])),
       small: [],
@@ -97,15 +97,15 @@ export class OverheadMeter {
 
   /** How many messages a request waits for, one after another, and how often its payload passes the switch meanwhile. */
   private pathOf({ kind, isWrite, member, sentUs }: RealRequest, startUs: number) {
-    const { members, roles } = this.cluster;
-    if (members.length === 1 || kind.startsWith('serializable')) return { hops: 2, copies: 1 };
+    const { founders, roles } = this.cluster;
+    if (founders.length === 1 || kind.startsWith('serializable')) return { hops: 2, copies: 1 };
     // Behind an API server the member is not known, and most are followers.
     const leader = roles.findLast(({ role, atUs }) => role === 'leader' && atUs <= startUs + sentUs);
     const forwards = leader?.member === member ? 0 : 1;
     return {
       // Two hops for the client, two for the quorum (a keep-alive needs none), and two if a follower forwards the request.
       hops: (kind === 'lease-keep-alive' ? 2 : 4) + 2 * forwards,
-      copies: isWrite ? members.length + forwards : 1,
+      copies: isWrite ? founders.length + forwards : 1,
     };
   }
 

@@ -26,7 +26,7 @@ const timers = new ExactTimers();
 const undoById = new Map<number, () => void>();
 let links: Links;
 
-function start({ members, programHosts }: Topology): void {
+function start({ members, callerHosts }: Topology): void {
   const socket = createSocket({
     type: 'udp4',
     recvBufferSize: BUFFER_BYTES,
@@ -39,7 +39,7 @@ function start({ members, programHosts }: Topology): void {
     if (packet === undefined) return;
     const send = (): void => socket.send(frame, VXLAN_PORT, UNDERLAY.harness, () => {});
     if (packet.subnet === DIRECT_SUBNET) return send();
-    const nameOf = (host: number) => (host === HARNESS ? programHosts[packet.subnet - 1] : members[host - 1]);
+    const nameOf = (host: number) => (host === HARNESS ? callerHosts[packet.subnet - 1] : members[host - 1]);
     const [from, to] = [nameOf(packet.from), nameOf(packet.to)];
     if (from === undefined || to === undefined) return;
     // All clients run in the harness.

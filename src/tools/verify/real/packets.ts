@@ -13,7 +13,7 @@ export const UNDERLAY = { harness: '10.76.0.1', switch: '10.76.0.2' } as const;
 export const MAC = '02:00:00:00:00:01';
 export const HARNESS = 254;
 export const PEER_SUBNET = 0;
-/** Packets in this subnet are neither delayed nor dropped. Program i has the subnet i + 1. */
+/** Packets in this subnet are neither delayed nor dropped. The host `callerHosts[i]` has the subnet i + 1. */
 export const DIRECT_SUBNET = 255;
 
 export const addressOf = (subnet: number, host: number): string => `10.77.${subnet}.${host}`;

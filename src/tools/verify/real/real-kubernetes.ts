@@ -12,12 +12,12 @@ import type { ComponentEvent } from '../../../model/workload/events.js';
 import { kubeApiserverInit } from '../../../model/workload/kube-apiserver-init/index.js';
 import { OPTIONS } from '../../../model/workload/kubernetes/options.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
+import { firstEndpoints } from '../../../scenario/placement.js';
 import { ApiLoad } from './api-load.js';
 import { nowUs, until } from './clock.js';
 import { COMPONENTS, ControlPlane, type KubernetesPrograms, type ProcessEvent } from './control-plane.js';
 import type { RealCluster } from './etcd-cluster.js';
 import type { RealWorkload, WorkloadRecord } from './workload.js';
-import { endpointsOf } from './workload.js';
 
 const TITLES = { 'kube-controller-manager': 'controller manager', 'kube-scheduler': 'scheduler' } as const;
 const LEASE_METRICS = { 'kube-controller-manager': 'kcm_lease', 'kube-scheduler': 'scheduler_lease' } as const;
@@ -161,7 +161,7 @@ export class RealKubernetes implements RealWorkload {
   }
 
   private etcdServers(apiserver: number): readonly string[] {
-    const known = endpointsOf(this.scenario, apiserver);
+    const known = firstEndpoints(this.scenario, apiserver);
     const fixed = known.find((name) => name === this.scenario.client.balancer.options['to']);
     return (fixed ? [fixed] : known).map(
       (name) => `http://${this.cluster.parts.network.clientAddress(name, apiserver)}`,

@@ -2,7 +2,7 @@
  * Emulates a scenario's network for real etcd members on 127.0.0.1. It works where network namespaces are unavailable.
  *
  * A *relay* is a TCP proxy that delays each chunk of data as `Links` says. Each member has one relay for its peers, and one per
- * client *program* (such as an API server), so that a relay knows which host is calling.
+ * host that calls it, so that a relay knows which host is calling.
  */
 
 import { once } from 'node:events';
@@ -22,20 +22,22 @@ export const APPROXIMATED: Readonly<Record<string, string>> = {
 
 /** Linux's shortest retransmission timeout, µs. */
 const RESEND_US = 200_000;
-/** A relay stops reading from a socket while this many of its bytes are in flight. */
-const WINDOW_BYTES = 4 * 2 ** 20;
+/** A relay stops reading from a socket while this many of its bytes are in flight. They fit into netem's queue of 1,000 packets. */
+const WINDOW_BYTES = 2 ** 20;
 
 export class Relays implements RealNetwork {
   private readonly topology: Topology;
   private readonly links: Links;
   private readonly timers = new ExactTimers();
   private readonly placements = new Map<string, MemberPlacement>();
-  /** By member, then by program. */
+  /** By member, then by the caller's host. */
   private readonly clientAddresses = new Map<string, readonly string[]>();
   private readonly servers: Server[] = [];
   private readonly sockets = new Set<Socket>();
   /** The members' names by their hexadecimal ids. */
-  private names: ReadonlyMap<string, string> = new Map();
+  private readonly names = new Map<string, string>();
+  /** By hexadecimal id: the connections that a peer opened before its id was known. */
+  private readonly unrecognised = new Map<string, Socket[]>();
 
   private constructor(topology: Topology) {
     this.topology = topology;
@@ -44,15 +46,18 @@ export class Relays implements RealNetwork {
 
   static async open(topology: Topology): Promise<Relays> {
     const relays = new Relays(topology);
-    const { members, programHosts } = topology;
+    const { members, callerHosts } = topology;
     const ports: number[] = [];
     for (const [i, member] of members.entries()) {
-      const toClientPort = programHosts.map((host) => relays.listen(member, 'request', () => [host, ports[2 * i]!]));
+      const toClientPort = callerHosts.map((host) => relays.listen(member, 'request', () => [host, ports[2 * i]!]));
       relays.clientAddresses.set(member, await Promise.all(toClientPort));
     }
     const peerAddresses = await Promise.all(
       members.map((member, i) =>
-        relays.listen(member, 'peer', (firstChunk) => [relays.senderOf(firstChunk, member), ports[2 * i + 1]!]),
+        relays.listen(member, 'peer', (firstChunk, caller) => [
+          relays.senderOf(firstChunk, caller, member),
+          ports[2 * i + 1]!,
+        ]),
       ),
     );
     // Each member listens on two ports, for clients and for peers. They are chosen last, or a relay could take one of them. The
@@ -76,8 +81,8 @@ export class Relays implements RealNetwork {
     return this.placements.get(member)!;
   }
 
-  clientAddress(member: string, program: number): string {
-    return this.clientAddresses.get(member)![program]!;
+  clientAddress(member: string, caller: number): string {
+    return this.clientAddresses.get(member)![caller]!;
   }
 
   change(change: LinkChange): () => void {
@@ -86,10 +91,11 @@ export class Relays implements RealNetwork {
 
   async reboot(): Promise<void> {}
 
-  /** Stores the members' ids, and closes all connections. When the peers reconnect, the relays can tell who is calling. */
-  learnIds(ids: ReadonlyMap<string, string>): void {
-    this.names = new Map([...ids].map(([name, id]) => [id, name]));
-    for (const socket of this.sockets) socket.destroy();
+  /** Stores a member's id, and closes the connections that the member has opened so far. Its next ones are recognised. */
+  learnId(member: string, id: string): void {
+    this.names.set(id, member);
+    for (const socket of this.unrecognised.get(id) ?? []) socket.destroy();
+    this.unrecognised.delete(id);
   }
 
   async lateness(): Promise<number> {
@@ -104,8 +110,10 @@ export class Relays implements RealNetwork {
   /**
    * The peer that opened a connection, from a header of its first HTTP request. Without a known id, any other member is assumed.
    */
-  private senderOf(firstChunk: Buffer, receiver: string): string {
+  private senderOf(firstChunk: Buffer, caller: Socket, receiver: string): string {
     const id = /^X-Server-From: (\w+)/im.exec(firstChunk.toString('latin1'))?.[1];
+    if (id !== undefined && !this.names.has(id))
+      this.unrecognised.set(id, [...(this.unrecognised.get(id) ?? []), caller]);
     return this.names.get(id ?? '') ?? this.topology.members.find((member) => member !== receiver) ?? receiver;
   }
 
@@ -113,11 +121,11 @@ export class Relays implements RealNetwork {
   private async listen(
     member: string,
     traffic: 'request' | 'peer',
-    route: (firstChunk: Buffer) => readonly [string, number],
+    route: (firstChunk: Buffer, caller: Socket) => readonly [string, number],
   ): Promise<string> {
     const server = createServer({ noDelay: true, allowHalfOpen: true }, (caller) => {
       this.track(caller).once('data', (firstChunk: Buffer) => {
-        const [host, port] = route(firstChunk);
+        const [host, port] = route(firstChunk, caller);
         const callee = this.track(connect({ host: '127.0.0.1', port, noDelay: true, allowHalfOpen: true }));
         this.forward(callee, caller, { from: member, to: host, traffic: traffic === 'peer' ? 'peer' : 'response' });
         this.forward(caller, callee, { from: host, to: member, traffic })(firstChunk);
@@ -126,6 +134,21 @@ export class Relays implements RealNetwork {
     this.servers.push(server.listen(0, '127.0.0.1'));
     await once(server, 'listening');
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
+  /** When a chunk has arrived with all its segments, which matters on a link with a rate. Undefined if the first segment is lost. */
+  private arrivalUs(
+    route: Route,
+    { atUs, bytes }: { readonly atUs: number; readonly bytes: number },
+  ): number | undefined {
+    const segmentArrivalUs = (leftBytes: number): number | undefined =>
+      this.links.arrivalsUs(route, { atUs, bytes: Math.min(leftBytes, SEGMENT_BYTES) })[0];
+    let lastUs = segmentArrivalUs(bytes);
+    if (lastUs === undefined) return undefined;
+    for (let leftBytes = bytes - SEGMENT_BYTES; leftBytes > 0; leftBytes -= SEGMENT_BYTES) {
+      lastUs = Math.max(lastUs, segmentArrivalUs(leftBytes) ?? lastUs);
+    }
+    return lastUs;
   }
 
   private track(socket: Socket): Socket {
@@ -145,10 +168,7 @@ export class Relays implements RealNetwork {
     const transmit = (chunk: (typeof queue)[number]): void => {
       if (sink.destroyed) return;
       const atUs = nowUs();
-      const [dueUs] = this.links.arrivalsUs(route, {
-        atUs,
-        bytes: Math.min(chunk.data?.length ?? 0, SEGMENT_BYTES),
-      });
+      const dueUs = this.arrivalUs(route, { atUs, bytes: chunk.data?.length ?? 0 });
       const arrive = (): void => {
         chunk.hasArrived = true;
         while (queue[0]?.hasArrived) deliver(queue.shift()!.data);

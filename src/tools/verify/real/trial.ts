@@ -2,16 +2,18 @@
  * Runs one *trial*: a scenario on real etcd (and Kubernetes) processes on this machine, for comparison with the simulation.
  */
 
+import type { StepAttempt } from '../../../analysis/verify/observed.js';
 import { fetchText } from '../../../cli/fetch-text.js';
-import { faultLabel } from '../../../run/measuring/not-injected.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, sleepUntil } from './clock.js';
 import type { KubernetesPrograms } from './control-plane.js';
-import { RealCluster, type RealMember } from './etcd-cluster.js';
-import { inject, type RealAttempt } from './faults.js';
+import { LONG_CONNECTED_US, RealCluster, type RealMember } from './etcd-cluster.js';
+import { never } from './fault-env.js';
+import { RealInjector } from './injector.js';
 import { type RealNetwork, topologyOf } from './links.js';
 import { RealLoad } from './load.js';
 import { type Conditions, watchMachine } from './machine-watch.js';
+import { NEED_LONG_CONNECTIONS } from './membership.js';
 import { Namespaces } from './namespaces.js';
 import { type Overhead, OverheadMeter } from './overhead.js';
 import type { Processes } from './processes.js';
@@ -45,8 +47,8 @@ export interface Trial extends WorkloadRecord {
   readonly electedUs: readonly number[];
   /** When faults were injected, in order. */
   readonly injectionsUs: readonly number[];
-  /** The faults that were never injected, or that failed each time, with etcd's last error. */
-  readonly missedFaults?: readonly ({ readonly label: string } & RealAttempt)[];
+  /** What became of each injection of a fault. */
+  readonly attempts?: readonly StepAttempt[];
   readonly endUs: number;
   readonly timeline: readonly { readonly timeMs: number; readonly text: string }[];
   /** How loaded the machine was. */
@@ -80,6 +82,10 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
       : new RealKubernetes(scenario, cluster, { kubernetes, proxy: options.proxy });
   await workload.prepare();
   const meter = await OverheadMeter.start(cluster);
+  // The simulated members have been connected for long, and real etcd refuses to change its members until they have too.
+  if (scenario.faults.some(({ action }) => NEED_LONG_CONNECTIONS.includes(action))) {
+    await sleepUntil(cluster.connectedUs + LONG_CONNECTED_US);
+  }
   const scrapes = keepsFiles ? await scrapesOf(cluster, 'start') : {};
 
   // Run the workload and the faults. Reading how late packets were resets that measurement, so that it excludes the setup.
@@ -95,19 +101,12 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
     note: (text: string) => void notes.push({ atUs: nowUs(), text }),
   };
   const injectionsUs: number[] = [];
-  const attempts = scenario.faults.map((): RealAttempt[] => []);
-  const onInjected = (index: number, attempt: RealAttempt): void => {
-    injectionsUs.push(nowUs() - startUs);
-    attempts[index]!.push(attempt);
-  };
-  const never = (): Promise<never> => new Promise(() => {});
+  const injector = new RealInjector(faultEnv, () => injectionsUs.push(nowUs() - startUs));
   // A fault ends the trial only by throwing.
   await Promise.race([
     sleepUntil(startUs + scenario.stop.afterUs),
     workload.run(startUs).then(() => scenario.stop.whenDone || never()),
-    ...scenario.faults.map((fault, i) =>
-      inject(faultEnv, fault, startUs, (attempt) => onInjected(i, attempt)).then(never),
-    ),
+    injector.run(scenario.faults, startUs).then(never),
   ]);
 
   // Collect the results.
@@ -122,9 +121,7 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
     ...record,
     electedUs: elections.map(({ atUs }) => atUs - startUs),
     injectionsUs: injectionsUs.filter((atUs) => atUs <= endUs),
-    missedFaults: attempts.flatMap((own, i) =>
-      own.some(({ error }) => error === undefined) ? [] : { label: faultLabel(scenario.faults[i]!, i), ...own.at(-1) },
-    ),
+    attempts: structuredClone(injector.attempts),
     overhead: meter.overheadOf(record.requests, startUs),
     endUs,
     timeline: events
@@ -163,6 +160,6 @@ async function statusOf({ members }: RealCluster): Promise<Record<string, string
 }
 
 async function successfulAnswers<Answer>(members: readonly RealMember[], ask: (member: RealMember) => Promise<Answer>) {
-  const results = await Promise.allSettled(members.map(ask));
+  const results = await Promise.allSettled(members.filter(({ isUp }) => isUp).map(ask));
   return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }

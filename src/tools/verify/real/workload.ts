@@ -4,8 +4,8 @@
 
 import type { Reported } from '../../../analysis/verify/observed.js';
 import type { RecordedOperation } from '../../../checking/history/index.js';
+import type { Outcome, Request } from '../../../model/api/index.js';
 import type { ComponentEvent } from '../../../model/workload/events.js';
-import type { ResolvedScenario } from '../../../scenario/index.js';
 
 /** A request to a real server. Times count from the start of the workload. */
 export interface RealRequest {
@@ -24,7 +24,7 @@ export interface RealRequest {
 
 export interface WorkloadRecord {
   readonly requests: readonly RealRequest[];
-  /** The same requests with their content, if they went to etcd itself. */
+  /** The same requests with their content, if they went to etcd itself, and those of the setup and the operator. */
   readonly history?: readonly RecordedOperation[];
   /** The workload's own metrics, if its clients were clientv3. */
   readonly reported?: Reported;
@@ -42,11 +42,9 @@ export interface RealWorkload {
   run(startUs: number): Promise<void>;
   /** Kills the processes on the machine of an API server. @returns a function that starts them again */
   switchOff?(apiserver: number): () => void;
+  /** Gives one client program other endpoints, and resolves when it has closed its old connections. */
+  changeEndpoints?(program: number, members: readonly string[]): Promise<void>;
+  /** Adds an operator's request to the clients' history. @returns a function that records its outcome */
+  recordOperator?(request: Request): (outcome: Outcome) => void;
   end(): WorkloadRecord;
-}
-
-/** The names of the members that a client program connects to. @param program its number, from 0 */
-export function endpointsOf({ client, cluster }: ResolvedScenario, program: number): readonly string[] {
-  const names = cluster.members.map(({ name }) => name);
-  return client.endpoints ?? (cluster.topology === 'stacked' ? [names[program]!] : names);
 }

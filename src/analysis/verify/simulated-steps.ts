@@ -1,0 +1,57 @@
+/*
+ * Records what became of a plan's steps in a simulated run, in the form in which steps.ts compares them with real etcd. A *step* is an
+ * operator's action among the scenario's faults, and an *attempt* is one injection of it.
+ */
+
+import type { FaultAttempt } from '../../model/faults/attempt.js';
+import { changeMembers } from '../../model/faults/change-members.js';
+import { moveLeader } from '../../model/faults/move-leader.js';
+import { stop } from '../../model/faults/stop.js';
+import type { Observations } from '../../model/observations.js';
+import type { ResolvedScenario } from '../../scenario/index.js';
+import type { StepAttempt } from './observed.js';
+
+/** An event with which a step ends, for the actions that do not report their end themselves. */
+interface Ending {
+  readonly action: string;
+  readonly member: string;
+  readonly atUs: number;
+}
+
+/** Subscribes to the events that end steps. @returns a function that converts the run's attempts when it is over */
+export function observeSteps(
+  observations: Observations,
+  { faults }: ResolvedScenario,
+): (attempts: readonly FaultAttempt[]) => readonly StepAttempt[] {
+  const endings: Ending[] = [];
+  observations.subscribe('roles', ({ kind, member, atUs }) => {
+    if (kind === 'became-leader') endings.push({ action: moveLeader.name, member, atUs });
+    if (kind === 'crashed') endings.push({ action: stop.name, member, atUs });
+  });
+
+  // A membership change ends when the first member applies it. This topic slows a run down, so it is used only where it is needed.
+  let lastConfiguredIndex = 0;
+  if (faults.some(({ action }) => action === changeMembers.name)) {
+    observations.subscribe('steps', (event) => {
+      if (event.kind !== 'configured' || event.index <= lastConfiguredIndex) return;
+      lastConfiguredIndex = event.index;
+      endings.push({ action: changeMembers.name, member: event.member, atUs: event.atUs });
+    });
+  }
+
+  const endUsOf = ({ index, member, startUs, finishedUs }: FaultAttempt): number | undefined => {
+    const { action } = faults[index]!;
+    const nextUs = faults[index]!.everyUs > 0 ? startUs + faults[index]!.everyUs : Number.POSITIVE_INFINITY;
+    const isOwn = (ending: Ending): boolean =>
+      ending.action === action && (ending.member === member || action === changeMembers.name);
+    return finishedUs ?? endings.find((each) => isOwn(each) && each.atUs >= startUs && each.atUs < nextUs)?.atUs;
+  };
+  return (attempts) =>
+    attempts.map((attempt): StepAttempt => {
+      const { index, outcome, lastError, startUs } = attempt;
+      if (outcome === 'not-injected' && lastError !== undefined) return { index, outcome: 'refused', error: lastError };
+      if (outcome !== 'done') return { index, outcome: 'unfinished' };
+      const endUs = endUsOf(attempt);
+      return { index, outcome, durationUs: endUs === undefined ? undefined : endUs - startUs };
+    });
+}

@@ -1,0 +1,137 @@
+/*
+ * Injects a scenario's faults into real servers when they are due, ends them, and records what became of each injection (an
+ * *attempt*). It is the counterpart of model/faults/schedule.ts for a *trial*, which is a run on real servers.
+ *
+ * A *remedy* is a restart or a replacement that ends a member's earlier faults.
+ */
+
+import type { StepAttempt } from '../../../analysis/verify/observed.js';
+import { optionValues } from '../../../engine/index.js';
+import type { FaultConfig } from '../../../model/faults/config.js';
+import type { Cut } from '../../../model/faults/cut-link.js';
+import { isEndedBy, type Remedy } from '../../../model/faults/fault.js';
+import { faults } from '../../../model/faults/index.js';
+import { resolveTargets } from '../../../model/faults/targets.js';
+import { nowUs, sleepUntil } from './clock.js';
+import type { RealMember } from './etcd-cluster.js';
+import { CallFailed } from './etcd-grpc.js';
+import type { EndFault, RealFaultEnv, TrialEnv } from './fault-env.js';
+import { REAL_FAULTS } from './faults.js';
+
+type Attempt = { -readonly [Key in keyof StepAttempt]: StepAttempt[Key] };
+
+/** An injection that lasts until something ends it. */
+interface ActiveFault {
+  readonly config: FaultConfig;
+  readonly member: RealMember;
+  readonly end: () => Promise<void>;
+}
+
+export class RealInjector {
+  /** In the order of time. An attempt changes as its operation goes on. */
+  readonly attempts: Attempt[] = [];
+  private readonly env: TrialEnv;
+  private readonly onInjected: (fault: FaultConfig) => void;
+  private readonly active = new Set<ActiveFault>();
+  private readonly cuts = new Set<Cut>();
+
+  /** @param onInjected is called at each injection */
+  constructor(env: TrialEnv, onInjected: (fault: FaultConfig) => void) {
+    this.env = env;
+    this.onInjected = onInjected;
+  }
+
+  /** Injects each fault at its time after `startUs`. Faults with `everyUs` repeat until the process exits. */
+  async run(configs: readonly FaultConfig[], startUs: number): Promise<void> {
+    const repeatFrom = async (dueUs: number, config: FaultConfig, index: number): Promise<void> => {
+      await sleepUntil(dueUs);
+      const { everyUs } = config;
+      await Promise.all([
+        this.inject(config, { index, dueUs }),
+        everyUs > 0 && repeatFrom(dueUs + everyUs, config, index),
+      ]);
+    };
+    await Promise.all(configs.map((config, index) => repeatFrom(startUs + config.atUs, config, index)));
+  }
+
+  private async inject(
+    config: FaultConfig,
+    { index, dueUs }: { readonly index: number; readonly dueUs: number },
+  ): Promise<void> {
+    const { action, target, forUs, options } = config;
+    const { note } = this.env;
+    const found = this.targetsOf(config);
+    const [member] = found;
+    if (member === undefined) return note(`${action}: there is no ${target}`);
+    const targets = found.map(({ name }) => name);
+    const attempt: Attempt = { index, outcome: 'unfinished' };
+    this.attempts.push(attempt);
+    this.onInjected(config);
+    note(`${action}: ${targets.join(', ')}`);
+
+    // A condition is in force at once. An operation takes its time, and may be refused.
+    const env = this.envFor(attempt, { action, targets });
+    let undo: EndFault | undefined;
+    try {
+      const effect = REAL_FAULTS.get(action)!(env, member, options);
+      undo = typeof effect === 'function' ? effect : ((await effect) ?? undefined);
+      if (typeof effect !== 'function') env.finished();
+      attempt.outcome = 'done';
+      attempt.error = undefined;
+    } catch (error) {
+      if (!(error instanceof CallFailed)) throw error;
+      return env.refused(error.message);
+    }
+    const noteEnd = (): void => note(`${action} ends: ${targets.join(', ')}`);
+    if (undo === undefined) return noteEnd();
+
+    // A fault without a duration lasts until the end of the trial, unless a remedy ends it.
+    const end = async (): Promise<void> => {
+      if (!this.active.delete(active)) return;
+      await undo();
+      noteEnd();
+    };
+    const active: ActiveFault = { config, member, end };
+    this.active.add(active);
+    if (forUs > 0) await sleepUntil(dueUs + forUs).then(end);
+  }
+
+  private targetsOf({ target, otherTargets = [] }: FaultConfig): readonly RealMember[] {
+    const { members, leader } = this.env.cluster;
+    return resolveTargets([target, ...otherTargets], members, (among, each) => {
+      if (each === 'leader') return leader;
+      return among.find(({ name, isFollower }) => (each === 'follower' ? isFollower : name === each));
+    });
+  }
+
+  private envFor(
+    attempt: Attempt,
+    { action, targets }: { readonly action: string; readonly targets: readonly string[] },
+  ): RealFaultEnv {
+    const startUs = nowUs();
+    return {
+      ...this.env,
+      targets,
+      cuts: this.cuts,
+      endFaults: (member, remedy) => this.endFaults(member, remedy),
+      refused: (error) => {
+        attempt.outcome = 'refused';
+        attempt.error = error;
+        this.env.note(`${action} of ${targets[0]} fails: ${error}`);
+      },
+      finished: () => {
+        attempt.durationUs = nowUs() - startUs;
+      },
+    };
+  }
+
+  private async endFaults(member: RealMember, remedy: Remedy): Promise<void> {
+    const ended = [...this.active].filter(({ config, member: own }) => {
+      const fault = faults.find(({ name }) => name === config.action)!;
+      // The fault of a whole zone also holds for a new machine in that zone.
+      const isZoneWide = fault.isZoneWide?.(optionValues(fault.options ?? {}, config.options));
+      return own === member && !isZoneWide && isEndedBy(remedy, fault, config.forUs);
+    });
+    await Promise.all(ended.map(({ end }) => end()));
+  }
+}

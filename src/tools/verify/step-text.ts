@@ -1,0 +1,67 @@
+/*
+ * The table and the sentences with which `etcdsim verify` compares the steps of a plan. A *step* is an operator's action among a
+ * scenario's faults, and an *attempt* is one injection of it (analysis/verify/steps.ts).
+ */
+
+import type { StepOutcome } from '../../analysis/verify/observed.js';
+import { differsInDuration, type StepResults, type StepVerdict } from '../../analysis/verify/steps.js';
+import { durationText } from '../../words/duration.js';
+import { eitherOf, listed, sentences } from '../../words/list.js';
+
+const OUTCOMES: readonly StepOutcome[] = ['done', 'refused', 'unfinished'];
+
+/** `done in 1.2 s`, `refused`, or `done in 20 ms or refused`. The duration is the median of the attempts. */
+function resultsText({ outcomes, durationUs }: StepResults): string {
+  const texts = OUTCOMES.filter((outcome) => outcome in outcomes).map((outcome) =>
+    outcome === 'done' && durationUs !== undefined ? `done in ${durationText(durationUs.median)}` : outcome,
+  );
+  return texts.length === 0 ? 'never injected' : eitherOf(texts);
+}
+
+/** The first three cells of a step's row in the table. */
+export function stepCells({ step, measured, simulated }: StepVerdict): readonly string[] {
+  return [step, resultsText(measured), resultsText(simulated)];
+}
+
+/** The sentences below the tables: what each side has refused, what had not ended, and how to read the durations. */
+export function stepRemarks(steps: readonly StepVerdict[]): readonly string[] {
+  if (steps.length === 0) return [];
+  const refusals = steps.flatMap(({ step, measured, simulated }) => {
+    const [who, { errors }] = measured.errors.length > 0 ? ['Real etcd', measured] : ['The simulation', simulated];
+    return errors.length === 0 ? [] : `${who} refused ${step}: ${listed(errors.map((error) => `"${error}"`))}.`;
+  });
+  const unfinished = steps.filter(
+    ({ outcome, measured, simulated }) =>
+      outcome === 'cannot-tell' && 'unfinished' in { ...measured.outcomes, ...simulated.outcomes },
+  );
+  return [
+    ...refusals,
+    ...(unfinished.length === 0
+      ? []
+      : [`When the run ended, ${namesOf(unfinished)} had not: a later stop.after may help.`]),
+    "The steps' durations depend on this machine's disk and CPU, and are not judged.",
+  ];
+}
+
+/** One sentence for a step that disagrees. */
+export function stepMissText({ step, measured, simulated }: StepVerdict): string {
+  const outcomesOf = ({ outcomes }: StepResults): string => resultsText({ outcomes, errors: [] });
+  return `${step}: ${outcomesOf(measured)} on real etcd, but ${outcomesOf(simulated)} in the simulation.`;
+}
+
+/** Names the steps whose duration may explain a disagreement; empty if there are none. */
+export function durationCaveat(steps: readonly StepVerdict[]): string {
+  const differences = steps.filter(differsInDuration).map(({ step, measured, simulated }) => {
+    const [real, model] = [measured, simulated].map(({ durationUs }) => durationText(durationUs!.median));
+    return `${step} took ${real} instead of ${model}`;
+  });
+  if (differences.length === 0) return '';
+  return sentences(
+    `On this machine, ${listed(differences)}.`,
+    "Durations depend on the machine's disk and CPU, and may explain the disagreement.",
+  );
+}
+
+function namesOf(steps: readonly StepVerdict[]): string {
+  return listed(steps.map(({ step }) => step));
+}
