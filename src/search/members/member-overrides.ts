@@ -9,6 +9,12 @@ import { isFirstEdition, stallsLikeEtcd } from '../edition.js';
 import { storingCommitFirst } from '../torn-writes.js';
 import type { Schedule } from './schedule.js';
 
+/** These corrections of the model would shift the timing of a run, on which stored counterexamples depend. */
+const WITHOUT_LATER_CORRECTIONS = {
+  commitsRevocations: false,
+  catchesUpBeforeServing: false,
+} as const;
+
 /**
  * Applies the settings that a scenario cannot express. The schedule's edition decides whether members get the
  * workaround of torn-writes.ts, and how they stall.
@@ -23,8 +29,6 @@ export function withSettings(overrides: MemberOverrides | undefined, schedule: S
     if (!isFirstEdition(schedule)) decisions.tornRecordsToKeep = storingCommitFirst(decisions);
     decisions.headersWaitForBackend = stallsLikeEtcd(schedule);
     decisions.resumesWithoutPeers = stallsLikeEtcd(schedule);
-    // A commit after each revocation would shift the timing, on which stored counterexamples depend.
-    decisions.commitsRevocations = false;
-    return { ...own, decisions };
+    return { ...own, decisions: { ...decisions, ...WITHOUT_LATER_CORRECTIONS } };
   };
 }

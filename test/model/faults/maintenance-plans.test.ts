@@ -1,0 +1,76 @@
+/*
+ * Maintenance steps that were measured on real etcd 3.6.18, each beside the nearest case that behaves differently. The plans send 50
+ * puts per second with round robin. The suite `maintenance` of `etcdsim reproduce` compares the same steps with the stored trials.
+ */
+
+import { describe, expect, test } from 'vitest';
+import { runScenario } from '../../../src/run/index.js';
+import { OPTIONS, resolved } from '../../run/scenarios.js';
+
+interface Settings {
+  readonly cluster?: object;
+  readonly seconds?: number;
+  readonly replication?: number;
+  readonly [section: string]: unknown;
+}
+
+function runPlan(faults: readonly object[], { cluster = {}, seconds = 14, replication = 0, ...more }: Settings = {}) {
+  const scenario = {
+    name: 'plan',
+    cluster: { members: 3, leader: 'm1', disk: 'memory', ...cluster },
+    workload: { kind: 'open-loop', operations: 'put', rate: '50/s', arrivals: 'even', timeout: '1s' },
+    faults,
+    stop: { after: `${seconds}s` },
+    ...more,
+  };
+  const { result } = runScenario(resolved(JSON.stringify(scenario)), { ...OPTIONS, replication });
+  return {
+    notInjected: result.notInjected,
+    value: (metric: string) => result.metrics[metric]?.value,
+    timeline: result.timeline.map(({ text }) => text).join('\n'),
+    secondsOf: (pattern: RegExp) => result.timeline.find(({ text }) => pattern.test(text))!.timeMs / 1000,
+  };
+}
+
+/** A database that takes 4 s to copy from m1 to m3. */
+const SLOW_COPY = {
+  cluster: { prefill: { size: '20MB', keys: 2000 } },
+  network: { links: [{ from: 'm1', to: 'm3', rate: '40Mbit' }] },
+};
+
+describe('a member that is catching up', () => {
+  const replacement = { at: '2s', action: 'replace-member', target: 'm3' };
+
+  test('gets no requests from clients that have other endpoints', () => {
+    const { value, secondsOf } = runPlan([{ at: '1s', action: 'crash', target: 'm3' }, replacement], SLOW_COPY);
+    expect(secondsOf(/^end of replace-member/)).toBeGreaterThan(6);
+    expect(value('errors')).toBeLessThanOrEqual(3);
+    expect(value('put_latency_max')).toBeLessThan(100);
+  });
+
+  test('makes clients that know no other member wait for the whole copy, and then serves them', () => {
+    const { value } = runPlan([replacement], { ...SLOW_COPY, client: { endpoints: ['m3'] } });
+    expect(value('no_writes')).toBeGreaterThan(4);
+    expect(value('no_writes')).toBeLessThan(6);
+  });
+
+  test('serves not even serializable reads while there is no quorum', () => {
+    const crashes = ['m1', 'm2'].map((target) => ({ at: '1s', action: 'crash', target, for: '8s' }));
+    const reads = {
+      client: { endpoints: ['m3'] },
+      workload: { kind: 'open-loop', operations: 'sget', rate: '10/s', arrivals: 'even', timeout: '1s' },
+    };
+    expect(runPlan(crashes, reads).value('errors')).toBe(0);
+    const restart = { at: '2s', action: 'crash', target: 'm3', for: '1s' };
+    expect(runPlan([...crashes, restart], reads).value('errors')).toBeGreaterThan(60);
+  });
+
+  test('ends at once on SIGTERM, although a client has connected', () => {
+    const { secondsOf } = runPlan([replacement, { at: '5s', action: 'restart', target: 'm3' }], {
+      ...SLOW_COPY,
+      seconds: 20,
+    });
+    // A graceful shutdown would wait 7 s for that connection.
+    expect(secondsOf(/^end of restart/)).toBeLessThan(12);
+  });
+});
