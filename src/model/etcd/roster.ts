@@ -8,8 +8,13 @@ import type { ConfState, Entry, MemberId, Message } from '../raft/types.js';
 import type { ProcessContext } from './context.js';
 import { predecessorsUntil } from './machine-identity.js';
 
-/** A removed member keeps running for this long, to tell the others. etcd: stopWithDelay. */
+/** A removed member keeps running for at most this long, to tell the others. etcd: stopWithDelay. */
 export const EXIT_DELAY_US = 1_000_000;
+/**
+ * A follower exits sooner. The leader has applied the removal already, has closed the follower's streams, and answers its next dial with
+ * 410 Gone. Source: rafthttp (DialRetryFrequency). A leader is the first to know, so it runs until its heartbeats are refused (`ignores`).
+ */
+const REFUSED_AFTER_US = 100_000;
 
 export interface RosterParts extends Pick<ProcessContext, 'simulator' | 'program' | 'decisions' | 'self' | 'publish'> {
   readonly confState: ConfState;
@@ -17,6 +22,7 @@ export interface RosterParts extends Pick<ProcessContext, 'simulator' | 'program
   readonly joinsAsLearner: boolean;
   /** After a restart, entries up to this index are applied a second time. A removal among them does not end the process. */
   readonly replaysTo: number;
+  readonly leadership: { readonly leads: boolean };
   /** Ends the process. */
   readonly exit: () => void;
 }
@@ -62,7 +68,7 @@ export class Roster {
 
   /** This entry changed the configuration. If it removed this member, the process ends soon. */
   change({ index, term }: Pick<Entry, 'index' | 'term'>, confState: ConfState): void {
-    const { simulator, decisions, replaysTo, self } = this.parts;
+    const { simulator, decisions, leadership, replaysTo, self } = this.parts;
     // An entry that is replayed, or that dates from a predecessor's time, is not published and does not end the process.
     const isNewEntry = index > replaysTo && index > predecessorsUntil(self);
     const wasMember = this.includesSelf;
@@ -71,7 +77,8 @@ export class Roster {
     for (const id of members) if (!this.members.has(id)) this.removalTerms.set(id, term);
     if (isNewEntry) this.publishIfChanged(standing);
     const isRemoved = wasMember && !this.includesSelf && isNewEntry;
-    if (isRemoved && decisions.heedsRemoval()) simulator.schedule(EXIT_DELAY_US, this.onExitDelay, undefined);
+    const delayUs = decisions.exitsWhenRefused && !leadership.leads ? REFUSED_AFTER_US : EXIT_DELAY_US;
+    if (isRemoved && decisions.heedsRemoval()) simulator.schedule(delayUs, this.onExitDelay, undefined);
   }
 
   /**

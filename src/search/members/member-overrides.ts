@@ -13,6 +13,7 @@ import type { Schedule } from './schedule.js';
 const WITHOUT_LATER_CORRECTIONS = {
   commitsRevocations: false,
   catchesUpBeforeServing: false,
+  exitsWhenRefused: false,
 } as const;
 
 /**

@@ -74,3 +74,17 @@ describe('a member that is catching up', () => {
     expect(secondsOf(/^end of restart/)).toBeLessThan(12);
   });
 });
+
+describe('a removed member', () => {
+  const removalOf = (target: string) => [{ at: '2s', action: 'change-members', change: 'remove', target }];
+
+  test('loses only the writes of 0.1 s if it is a follower', () => {
+    const errors = runPlan(removalOf('m3')).value('errors');
+    expect(errors).toBeGreaterThanOrEqual(1);
+    expect(errors).toBeLessThanOrEqual(4);
+  });
+
+  test('stops all writes until an election if it is the leader', () => {
+    expect(runPlan(removalOf('m1')).value('no_writes')).toBeGreaterThan(0.9);
+  });
+});
