@@ -14,6 +14,7 @@ const MEANINGS = {
   'became-leader': 'The member won the election of `term`.',
   'stepped-down': 'The member stopped leading.',
   'leader-changed': 'The member learnt of a new leader, or no longer knows of any leader.',
+  'start-delayed': 'The member is added as the second voter, and starts late.',
   'became-learner': 'The member joined as a learner.',
   'became-voter': 'The learner was promoted to a voter.',
   'voters-miscounted':

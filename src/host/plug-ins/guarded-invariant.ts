@@ -11,6 +11,7 @@ import type { Guard } from './guard.js';
 /** The events that an invariant can subscribe to. They are written as a record, so that the compiler notices a missing kind. */
 const EVENT_KINDS = Object.keys({
   started: true,
+  'start-delayed': true,
   crashed: true,
   'out-of-memory': true,
   campaigned: true,

@@ -75,6 +75,11 @@ export interface EtcdRelease {
    * Source: pull request 17230; backend/batch_tx.go (pendingDeleteOperations).
    */
   readonly commitsRevocationsSince: number;
+  /**
+   * Whether a new member asks a peer whether a downgrade is going on, before it starts Raft. The peer answers with a linearizable read.
+   * Source: issue 18385; etcdserver/cluster_util.go (getDowngradeEnabledFromRemotePeers).
+   */
+  readonly readsBeforeJoining: boolean;
 }
 
 const V3_4: EtcdRelease = {
@@ -96,6 +101,7 @@ const V3_4: EtcdRelease = {
   compactsByTickerIn: [],
   addsWithQuorumSince: Number.POSITIVE_INFINITY,
   commitsRevocationsSince: 30,
+  readsBeforeJoining: false,
 };
 
 const V3_5: EtcdRelease = {
@@ -110,6 +116,7 @@ const V3_5: EtcdRelease = {
   compactsByTickerIn: [16, 17, 18],
   addsWithQuorumSince: 30,
   commitsRevocationsSince: 12,
+  readsBeforeJoining: true,
 };
 
 const V3_6: EtcdRelease = {

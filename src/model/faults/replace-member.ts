@@ -60,7 +60,8 @@ function* replace(env: FaultEnv, member: Member): Process {
 
   const removedAtIndex = leaderOf(members)!.appliedIndex;
   replaceMachine(env, member, isLearner);
-  member.start();
+  if (isLearner) member.start();
+  else member.startAsVoter(leaderOf(members)!);
   yield* add(env, member, { isLearner, removedAtIndex });
   const committed = leaderOf(members)?.commitIndex ?? 0;
   yield* until(simulator, () => member.appliedIndex >= committed);

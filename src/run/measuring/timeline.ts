@@ -1,5 +1,6 @@
 import type { FaultEvent, Injection } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
+import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 
 /** The events of a run in words, with times from the start of the workload. */
@@ -17,6 +18,7 @@ export class Timeline {
       if (event.kind === 'became-voter') this.note(`${event.member} is promoted, and votes from now on`);
       if (event.kind === 'voters-miscounted') this.note(miscountText(event));
       if (event.kind === 'out-of-memory') this.note(`${event.member} is killed: it has reached its memory limit`);
+      if (event.kind === 'start-delayed') this.note(delayedStartText(event));
       if (event.kind === 'database-full') this.note(`the database of ${event.member} is full: no member takes writes`);
     });
     observations.subscribe('faults', (event) => this.note(faultText(event)));
@@ -33,6 +35,11 @@ export class Timeline {
   readonly note = (text: string): void => {
     if (this.startUs !== undefined) this.entries.push({ timeMs: (this.clock() - this.startUs) / 1000, text });
   };
+}
+
+/** Says why a cluster that grows from one voter to two stops. */
+function delayedStartText({ member, delayUs }: { readonly member: string; readonly delayUs: number }): string {
+  return `${member} starts ${durationText(delayUs)} late, waiting for a read that needs its own vote: no quorum until then (a learner avoids this)`;
 }
 
 /** Describes a member that has the wrong set of voters, because it applied a membership change that is older than its snapshot. */

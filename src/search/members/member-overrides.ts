@@ -14,6 +14,7 @@ const WITHOUT_LATER_CORRECTIONS = {
   commitsRevocations: false,
   catchesUpBeforeServing: false,
   exitsWhenRefused: false,
+  delaysSecondVoter: false,
 } as const;
 
 /**

@@ -88,3 +88,32 @@ describe('a removed member', () => {
     expect(runPlan(removalOf('m1')).value('no_writes')).toBeGreaterThan(0.9);
   });
 });
+
+describe('a second voter', () => {
+  const members = ['m1', { name: 'm2', spare: true }];
+  const addition = [{ at: '2s', action: 'change-members', change: 'add', target: 'm2' }];
+
+  test.each([
+    ['is added', addition, members],
+    ['replaces a member', [{ at: '2s', action: 'replace-member', target: 'm2' }], 2],
+  ])('that %s stops all writes for a request timeout, and the timeline says why', (_, faults, members) => {
+    const { value, timeline } = runPlan(faults, { cluster: { members } });
+    expect(value('no_writes')).toBeGreaterThan(7);
+    expect(value('no_writes')).toBeLessThan(9.5);
+    expect(timeline).toMatch(/m2 starts 7 s late.*needs its own vote/);
+  });
+
+  test.each([
+    ['in etcd 3.4', addition, { members, version: '3.4' }],
+    ['as a learner', [{ at: '2s', action: 'add-learner', target: 'm2', promote: true }], { members }],
+  ])('that joins %s causes no outage', (_, faults, cluster) => {
+    const { value, timeline, notInjected } = runPlan(faults, { cluster });
+    expect([value('no_writes'), notInjected]).toEqual([0, undefined]);
+    expect(timeline).not.toContain('late');
+  });
+
+  test('is the only one to start late', () => {
+    const three = ['m1', 'm3', { name: 'm2', spare: true }];
+    expect(runPlan(addition, { cluster: { members: three } }).value('no_writes')).toBe(0);
+  });
+});
