@@ -15,6 +15,7 @@ const WITHOUT_LATER_CORRECTIONS = {
   catchesUpBeforeServing: false,
   exitsWhenRefused: false,
   delaysSecondVoter: false,
+  defragmentationWaitsForBackups: false,
 } as const;
 
 /**

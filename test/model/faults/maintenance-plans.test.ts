@@ -117,3 +117,23 @@ describe('a second voter', () => {
     expect(runPlan(addition, { cluster: { members: three } }).value('no_writes')).toBe(0);
   });
 });
+
+describe('a defragmentation', () => {
+  // The backup takes 8 s. The member has read its file after half of that time, since the connection's buffers take the rest.
+  const slowBackup = {
+    cluster: { prefill: { size: '10MB', keys: 5000 } },
+    network: { members: { 'line-rate': '10Mbit' } },
+  };
+  const backup = { at: '1s', action: 'save-snapshot', target: 'm2' };
+
+  test("blocks its member until that member's backup has ended", () => {
+    const { secondsOf, value } = runPlan([backup, { at: '2s', action: 'defragment', target: 'm2' }], slowBackup);
+    expect(secondsOf(/^end of defragment/)).toBeGreaterThan(5);
+    expect(value('errors')).toBeGreaterThan(40);
+  });
+
+  test("does not wait for another member's backup", () => {
+    const { secondsOf } = runPlan([backup, { at: '2s', action: 'defragment', target: 'm3' }], slowBackup);
+    expect(secondsOf(/^end of defragment/)).toBeLessThan(2.5);
+  });
+});

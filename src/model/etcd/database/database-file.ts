@@ -63,6 +63,8 @@ export class DatabaseFile {
   private sweeps: readonly Sweep[] = [];
   private prefilledHistory: OutdatedRange = { from: 0, to: -1, bytes: 0 };
   private readers = 0;
+  /** Waits until the last read transaction has ended. */
+  private afterReads: (() => void) | undefined = undefined;
   /** Pages that are outdated, but that a reader may still need. */
   private heldPages = 0;
 
@@ -105,14 +107,24 @@ export class DatabaseFile {
   beginRead(): () => void {
     this.readers++;
     return () => {
-      if (--this.readers === 0) this.heldPages = 0;
+      if (--this.readers > 0) return;
+      const { afterReads } = this;
+      this.endReads();
+      afterReads?.();
     };
+  }
+
+  /** Calls `done` once no read transaction is open. Only the holder of the backend's lock may wait. */
+  whenUnread(done: () => void): void {
+    if (this.readers === 0) done();
+    else this.afterReads = done;
   }
 
   /** The process has ended, and its reads with it. */
   endReads(): void {
     this.readers = 0;
     this.heldPages = 0;
+    this.afterReads = undefined;
   }
 
   /** Updates the file's size. @param replacedPages how many pages this commit copies on write */
