@@ -16,6 +16,7 @@ const WITHOUT_LATER_CORRECTIONS = {
   exitsWhenRefused: false,
   delaysSecondVoter: false,
   defragmentationWaitsForBackups: false,
+  drawsSuccessor: false,
 } as const;
 
 /**

@@ -137,3 +137,24 @@ describe('a defragmentation', () => {
     expect(secondsOf(/^end of defragment/)).toBeLessThan(2.5);
   });
 });
+
+describe('a leader that stops', () => {
+  const successorsOf = (faults: readonly object[]) =>
+    new Set(
+      Array.from({ length: 12 }, (_, replication) => {
+        const { timeline } = runPlan([...faults, { at: '2s', action: 'stop', target: 'm1' }], {
+          seconds: 3,
+          replication,
+        });
+        return /^(m[23]) .*lead/m.exec(timeline)![1];
+      }),
+    );
+
+  test('hands over to either of the members with which it has started', () => {
+    expect(successorsOf([])).toEqual(new Set(['m2', 'm3']));
+  });
+
+  test('never hands over to a member that has reconnected since', () => {
+    expect(successorsOf([{ at: '100ms', action: 'crash', target: 'm2', for: '500ms' }])).toEqual(new Set(['m3']));
+  });
+});
