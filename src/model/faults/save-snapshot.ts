@@ -27,7 +27,7 @@ export const saveSnapshot = fault({
     const on = backupHost(target.address.host, {
       clientHosts,
       members: members.map(({ address, up }) => ({ host: address.host, isUp: up })),
-      isBlocked: (from, to) => network.isBlocked(from, to),
+      canCall: (from, to) => !target.process?.decisions.isBackedUpFromReachableHost || network.canCall(from, to),
     });
     const { maintenance } = target;
     const begunBefore = maintenance?.snapshotsBegun;
@@ -46,10 +46,17 @@ export const saveSnapshot = fault({
 interface Machines {
   readonly clientHosts: readonly string[];
   readonly members: readonly { readonly host: string; readonly isUp: boolean }[];
-  readonly isBlocked: (from: string, to: string) => boolean;
+  readonly canCall: (from: string, to: string) => boolean;
 }
 
-/** The host on which etcdctl runs: a client's if possible, or else another member's. @param target the host that is backed up */
-export function backupHost(target: string, { clientHosts, members }: Machines): string {
-  return clientHosts[0] ?? members.find(({ host }) => host !== target)?.host ?? target;
+/**
+ * The host on which etcdctl runs: the first that can reach the target, with the clients' hosts before the other members'. If none can,
+ * the backup fails, unless the target's is the only machine left. It then makes its own backup.
+ *
+ * @param target the host of the member that is backed up
+ */
+export function backupHost(target: string, { clientHosts, members, canCall }: Machines): string {
+  const others = members.filter(({ host }) => host !== target);
+  const reaching = [...clientHosts, ...others.map(({ host }) => host)].find((host) => canCall(host, target));
+  return reaching ?? clientHosts[0] ?? others.find(({ isUp }) => isUp)?.host ?? target;
 }

@@ -137,6 +137,11 @@ export class Network {
     return bytes;
   }
 
+  /** Whether requests from one host and the responses of another get through: both have power, and no fault blocks either way. */
+  canCall(from: string, to: string): boolean {
+    return this.path(from, to, 'request').passable && this.path(to, from, 'response').passable;
+  }
+
   /** Whether any kind of traffic is blocked. */
   isBlocked(from: string, to: string): boolean {
     return TRAFFIC.some((kind) => this.path(from, to, kind).isBlocked);

@@ -17,6 +17,7 @@ const WITHOUT_LATER_CORRECTIONS = {
   delaysSecondVoter: false,
   defragmentationWaitsForBackups: false,
   drawsSuccessor: false,
+  isBackedUpFromReachableHost: false,
 } as const;
 
 /**

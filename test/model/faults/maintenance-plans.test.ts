@@ -158,3 +158,33 @@ describe('a leader that stops', () => {
     expect(successorsOf([{ at: '100ms', action: 'crash', target: 'm2', for: '500ms' }])).toEqual(new Set(['m3']));
   });
 });
+
+describe('a backup of m1', () => {
+  const stacked = { cluster: { topology: 'stacked' } };
+  const zoned = { network: { zones: { rtt: '2ms', of: { m1: 'a', m2: 'b', m3: 'c', client1: 'b' } } } };
+  const isRefusedAfter = (faults: readonly object[], more: Settings) => {
+    const early = faults.map((fault) => ({ at: '1s', for: '5s', ...fault }));
+    const { notInjected, timeline } = runPlan([...early, { at: '2s', action: 'save-snapshot', target: 'm1' }], {
+      seconds: 5,
+      ...more,
+    });
+    expect(timeline.includes('end of save-snapshot')).toBe(notInjected === undefined);
+    return notInjected !== undefined;
+  };
+
+  test.each([
+    ['the next member has no power', [{ action: 'power-off', target: 'm2' }], stacked],
+    ['the next member is cut off', [{ action: 'partition', target: 'm2', from: 'all' }], stacked],
+    ['all other machines are off', ['m2', 'm3'].map((target) => ({ action: 'power-off', target })), stacked],
+    ["the client's zone is cut off", [{ action: 'partition', target: 'b' }], zoned],
+  ])('succeeds if %s', (_, faults, more) => {
+    expect(isRefusedAfter(faults, more)).toBe(false);
+  });
+
+  test.each([
+    ['has crashed', { action: 'crash' }],
+    ['is cut off from all machines', { action: 'partition', from: 'all' }],
+  ])('fails if m1 %s', (_, fault) => {
+    for (const more of [stacked, zoned]) expect(isRefusedAfter([{ ...fault, target: 'm1' }], more)).toBe(true);
+  });
+});

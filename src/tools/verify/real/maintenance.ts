@@ -8,6 +8,7 @@
 import { prefixRangeEnd, type Request } from '../../../model/api/index.js';
 import { ALREADY_COMPACTED, DIAL_TIMEOUT_US } from '../../../model/etcd/etcdctl.js';
 import { compact } from '../../../model/faults/compact.js';
+import type { Cut } from '../../../model/faults/cut-link.js';
 import { defragment } from '../../../model/faults/defragment.js';
 import { defragmentAll } from '../../../model/faults/defragment-all.js';
 import { deleteKeys } from '../../../model/faults/delete-keys.js';
@@ -113,10 +114,13 @@ async function deletePrefix(env: RealFaultEnv, target: RealMember, prefix: strin
 /** `etcdctl snapshot save`, on the host that the simulated operator would choose. The data is received and thrown away. */
 async function backUp({ cluster, topology, cuts, note }: RealFaultEnv, target: RealMember): Promise<void> {
   const hosts = topology.network.hosts.map(({ name }) => name);
+  const isOpen = ({ from, to, traffic }: Cut): boolean =>
+    ![...cuts].some((cut) => cut.from === from && cut.to === to && (cut.traffic ?? traffic) === traffic);
   const host = backupHost(target.name, {
     clientHosts: hosts.slice(topology.members.length),
     members: cluster.members.map(({ name, isUp }) => ({ host: name, isUp })),
-    isBlocked: (from, to) => [...cuts].some((cut) => cut.from === from && cut.to === to),
+    canCall: (from, to) =>
+      isOpen({ from, to, traffic: 'request' }) && isOpen({ from: to, to: from, traffic: 'response' }),
   });
   target.demandProcess();
   const address = cluster.parts.network.clientAddress(target.name, topology.callerHosts.indexOf(host));
