@@ -138,10 +138,18 @@ const REMEDIES: ReadonlyMap<string, Remedy> = new Map([
   ['add-learner', 'replacement'],
 ]);
 
-/** Faults that disable a member until the end of the run, in injection order. */
+/** The operations that can change the number of voters. */
+const MEMBERSHIP_CHANGES: ReadonlySet<string> = new Set(['change-members', 'add-learner']);
+
+/**
+ * Faults that disable a member until the end of the run, in injection order. Those after the first membership change are left out,
+ * since only the run can tell who the voters are by then. Its verdict reports a lost quorum.
+ */
 function lastingFaults({ file, choices }: CheckContext): readonly { readonly fault: FaultFile; readonly i: number }[] {
   const end = file.stop?.afterUs ?? Number.POSITIVE_INFINITY;
   const start = (fault: FaultFile) => fault.at?.minUs ?? fault.everyUs ?? 0;
+  const changes = (file.faults ?? []).filter((fault) => fault !== undefined && MEMBERSHIP_CHANGES.has(fault.action));
+  const firstChange = Math.min(...changes.map((fault) => start(fault!)));
   const mayEnd = (fault: FaultFile, later: FaultFile): boolean => {
     const remedy = REMEDIES.get(later.action);
     const isTooEarly = start(later) < start(fault) && later.everyUs === undefined;
@@ -156,7 +164,8 @@ function lastingFaults({ file, choices }: CheckContext): readonly { readonly fau
     .filter(({ fault }) => !file.faults!.some((later) => later !== undefined && mayEnd(fault, later)))
     .filter(({ fault }) => {
       const forWholeRun = start(fault) === 0 && (fault.forUs ?? 0) >= end;
-      return start(fault) < end && (fault.forUs === undefined || forWholeRun) && isDisabling(choices, fault);
+      const isLasting = fault.forUs === undefined || forWholeRun;
+      return start(fault) < Math.min(end, firstChange) && isLasting && isDisabling(choices, fault);
     })
     .sort((a, b) => start(a.fault) - start(b.fault) || a.i - b.i);
 }

@@ -188,3 +188,23 @@ describe('a backup of m1', () => {
     for (const more of [stacked, zoned]) expect(isRefusedAfter([{ ...fault, target: 'm1' }], more)).toBe(true);
   });
 });
+
+describe('a plan that switches off two of three founders for good', () => {
+  const members = ['m1', 'm2', 'm3', { name: 'm4', spare: true }, { name: 'm5', spare: true }];
+  const join = (at: string, target: string) => ({ at, action: 'add-learner', target, promote: true });
+  const crash = (at: string, target: string) => ({ at, action: 'crash', target });
+  const remove = (at: string, target: string) => ({ at, action: 'change-members', change: 'remove', target });
+
+  test.each([
+    ['has grown to five members', [join('1s', 'm4'), join('7s', 'm5'), crash('9s', 'm2'), crash('9s', 'm3')]],
+    ['has shrunk to one member', [remove('1s', 'm3'), crash('2s', 'm3'), remove('3s', 'm2'), crash('4s', 'm2')]],
+  ])('runs without an outage if the cluster %s', (_, faults) => {
+    const { value, notInjected } = runPlan(faults, { cluster: { members } });
+    expect([value('no_writes'), notInjected]).toEqual([0, undefined]);
+  });
+
+  test('is refused if it does so before any membership change', () => {
+    const faults = [crash('1s', 'm2'), crash('2s', 'm3'), join('3s', 'm4')];
+    expect(() => runPlan(faults, { cluster: { members } })).toThrow('unreachable quorum');
+  });
+});
