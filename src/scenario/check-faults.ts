@@ -59,7 +59,11 @@ function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): voi
   checkOptions(context, declared, options, { path, others: FAULT_KEYS, target });
   if (isMomentary && forUs !== undefined) {
     const message = `expected no "for" with ${action}, found one`;
-    add({ path: [...path, 'for'], atKey: true, message, hint: 'this fault cannot be undone' });
+    const hint =
+      action === 'restart'
+        ? 'to keep the member down that long, as in a reboot, write action: stop'
+        : 'this fault ends by itself, so remove "for"';
+    add({ path: [...path, 'for'], atKey: true, message, hint });
   }
   if (whyNotLeader !== undefined && target === 'leader') {
     add({ path: [...path, 'target'], message: 'expected a member other than the leader', hint: whyNotLeader });
