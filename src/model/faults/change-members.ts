@@ -22,7 +22,7 @@ export const changeMembers = fault({
       words: ['remove', 'add', 'replace'],
       default: 'remove',
       inWords: { remove: 'removes', add: 'adds', replace: 'replaces' },
-      help: 'remove the member, add it, or replace: add all members outside the cluster and remove as many, this one first',
+      help: 'remove or add the target; replace adds all spare members, and removes as many, starting with the target',
     },
     through: { type: 'member', optional: 'the leader', help: 'the member that receives the request' },
   },
