@@ -37,7 +37,7 @@ export interface StepAttempt {
   /** The fault's index in the scenario. */
   readonly index: number;
   readonly outcome: StepOutcome;
-  /** etcd's error, if it has refused. */
+  /** etcd's error if it has refused the operation, or a part of one that is unfinished. */
   readonly error?: string | undefined;
   /** Undefined until the step has ended. */
   readonly durationUs?: number | undefined;

@@ -50,7 +50,7 @@ export function observeSteps(
     attempts.map((attempt): StepAttempt => {
       const { index, outcome, lastError, startUs } = attempt;
       if (outcome === 'not-injected' && lastError !== undefined) return { index, outcome: 'refused', error: lastError };
-      if (outcome !== 'done') return { index, outcome: 'unfinished' };
+      if (outcome !== 'done') return { index, outcome: 'unfinished', error: lastError };
       const endUs = endUsOf(attempt);
       return { index, outcome, durationUs: endUs === undefined ? undefined : endUs - startUs };
     });

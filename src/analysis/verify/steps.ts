@@ -19,7 +19,7 @@ import type { StepAttempt, StepOutcome } from './observed.js';
 export interface StepResults {
   /** How many attempts had each outcome. */
   readonly outcomes: Readonly<Partial<Record<StepOutcome, number>>>;
-  /** The distinct errors of the refused attempts. */
+  /** The distinct errors of the attempts that are not done. */
   readonly errors: readonly string[];
   /** Left out if no attempt has a duration. */
   readonly durationUs?: SimulatedRange;

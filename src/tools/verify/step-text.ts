@@ -5,6 +5,7 @@
 
 import type { StepOutcome } from '../../analysis/verify/observed.js';
 import { differsInDuration, type StepResults, type StepVerdict } from '../../analysis/verify/steps.js';
+import { groupBy } from '../../engine/index.js';
 import { durationText } from '../../words/duration.js';
 import { eitherOf, listed, sentences } from '../../words/list.js';
 
@@ -26,19 +27,25 @@ export function stepCells({ step, measured, simulated }: StepVerdict): readonly 
 /** The sentences below the tables: what each side has refused, what had not ended, and how to read the durations. */
 export function stepRemarks(steps: readonly StepVerdict[]): readonly string[] {
   if (steps.length === 0) return [];
-  const refusals = steps.flatMap(({ step, measured, simulated }) => {
-    const [who, { errors }] = measured.errors.length > 0 ? ['Real etcd', measured] : ['The simulation', simulated];
-    return errors.length === 0 ? [] : `${who} refused ${step}: ${listed(errors.map((error) => `"${error}"`))}.`;
+  const withErrors = steps.flatMap(({ step, measured, simulated }) => {
+    const [who, { errors, outcomes }] =
+      measured.errors.length > 0 ? ['Real etcd', measured] : ['The simulation', simulated];
+    const what = 'refused' in outcomes ? step : `a part of ${step}`;
+    return errors.map((error) => ({ who, what, error }));
   });
-  const unfinished = steps.filter(
+  const refusals = [...groupBy(withErrors, ({ who, error }) => who + error).values()].map(
+    (same) => `${same[0]!.who} refused ${listed(same.map(({ what }) => what))}: "${same[0]!.error}".`,
+  );
+  const running = steps.filter(
     ({ outcome, measured, simulated }) =>
-      outcome === 'cannot-tell' && 'unfinished' in { ...measured.outcomes, ...simulated.outcomes },
+      outcome === 'cannot-tell' &&
+      [measured, simulated].some(({ outcomes, errors }) => 'unfinished' in outcomes && errors.length === 0),
   );
   return [
     ...refusals,
-    ...(unfinished.length === 0
+    ...(running.length === 0
       ? []
-      : [`When the run ended, ${namesOf(unfinished)} had not: a later stop.after may help.`]),
+      : [`The run ended before ${listed(running.map(({ step }) => step))} did: a later stop.after may help.`]),
     "The steps' durations depend on this machine's disk and CPU, and are not judged.",
   ];
 }
@@ -60,8 +67,4 @@ export function durationCaveat(steps: readonly StepVerdict[]): string {
     `On this machine, ${listed(differences)}.`,
     "Durations depend on the machine's disk and CPU, and may explain the disagreement.",
   );
-}
-
-function namesOf(steps: readonly StepVerdict[]): string {
-  return listed(steps.map(({ step }) => step));
 }

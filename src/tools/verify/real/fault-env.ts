@@ -35,6 +35,8 @@ export interface RealFaultEnv extends TrialEnv {
   readonly endFaults: (member: RealMember, remedy: Remedy) => Promise<void>;
   /** Marks the operation as refused. It still counts as done if its promise resolves later. */
   readonly refused: (error: string) => void;
+  /** Notes that etcd has refused a part of the operation, which the operator retries or skips. */
+  readonly partRefused: (part: string, error: string) => void;
   /** Marks the end of an operation that also leaves a condition, as a shutdown does. */
   readonly finished: () => void;
 }

@@ -119,6 +119,10 @@ export class RealInjector {
         attempt.error = error;
         this.env.note(`${action} of ${targets[0]} fails: ${error}`);
       },
+      partRefused: (part, error) => {
+        attempt.error = error;
+        this.env.note(`${part} is refused: ${error}`);
+      },
       finished: () => {
         attempt.durationUs = nowUs() - startUs;
       },

@@ -62,12 +62,12 @@ export const MAINTENANCE_OPERATIONS: readonly RealFault[] = [
 ];
 
 /** Like etcdctl, this goes on after a member that fails. The operation then stays unfinished. */
-async function defragmentEach({ cluster, note }: RealFaultEnv, first: RealMember): Promise<void> {
+async function defragmentEach({ cluster, partRefused }: RealFaultEnv, first: RealMember): Promise<void> {
   let hasSkipped = false;
   for (const member of startingWith(first, cluster.members)) {
     if (member.standing === 'outside') continue;
     const failure = await failureOf(member.ask('Defragment', {}, OPERATION_TIMEOUT_US));
-    if (failure !== undefined) note(`defragment of ${member.name} refused: ${failure.message}`);
+    if (failure !== undefined) partRefused(`defragment ${member.name}`, failure.message);
     hasSkipped ||= failure !== undefined;
   }
   if (hasSkipped) await never();

@@ -71,7 +71,7 @@ async function addVoter(env: RealFaultEnv, member: RealMember, through: string |
   }
   return async () => {
     const failure = isNew ? await failureOf(remove(env, member, through)) : undefined;
-    if (failure !== undefined) env.note(`member remove of ${member.name} refused: ${failure.message}`);
+    if (failure !== undefined) env.note(`member remove is refused: ${failure.message}`);
   };
 }
 
@@ -114,12 +114,12 @@ function promoteWhenReady(env: RealFaultEnv, member: RealMember): Promise<void> 
 
 /** Repeats a step of an operation until etcd accepts it. Only the first refusal is noted. */
 async function retryRefusals(
-  { note }: RealFaultEnv,
+  { partRefused }: RealFaultEnv,
   { step, everyUs }: { readonly step: string; readonly everyUs: number },
   attempt: () => Promise<void>,
 ): Promise<void> {
   let failure = await failureOf(attempt());
-  if (failure !== undefined) note(`${step} refused, and will be retried: ${failure.message}`);
+  if (failure !== undefined) partRefused(step, failure.message);
   for (; failure !== undefined; failure = await failureOf(attempt())) await sleep(everyUs / 1000);
 }
 
