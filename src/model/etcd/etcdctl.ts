@@ -44,7 +44,16 @@ export function refusedChange(
   const refusal = refusedAsUnsafe(asked, request, members);
   // The last voter stays even without --strict-reconfig-check, since Raft cannot remove it.
   if (change === 'remove' && asked.voters.every((voter) => voter === id)) return refusal ?? 'removed all voters';
+  // Only a promotion gives a learner its vote.
+  const addsLearnerAsVoter = change === 'add-voter' && asked.learners.includes(id);
+  if (addsLearnerAsVoter && asked.process!.decisions.refusesOperatorsAsLearner)
+    return refusal ?? ETCD_ERRORS.peerExists.text;
   return change === 'add-learner' ? (refusal ?? refusedLearner(asked, id)) : refusal;
+}
+
+/** Whether a running member is a learner, and so serves no request of an operator except a backup. Source: etcd, v3rpc/interceptor.go. */
+export function refusesOperators({ role, process }: Member): boolean {
+  return role === 'learner' && process!.decisions.refusesOperatorsAsLearner;
 }
 
 /** etcd's error if the leader refuses `move-leader`. */

@@ -7,7 +7,8 @@
 
 import { type Member, refusedChange } from '../etcd/index.js';
 import { leaderOf, mostAdvanced } from './cluster-state.js';
-import { CONNECTION_REFUSED, type FaultEnv, fault, NO_LEADER } from './fault.js';
+import { type FaultEnv, fault, NO_LEADER } from './fault.js';
+import { refusedByRecipient } from './maintenance-request.js';
 
 export const changeMembers = fault({
   name: 'change-members',
@@ -121,7 +122,7 @@ function findRecipient({ members }: FaultEnv, through: string | undefined): Memb
 function sendRequest(env: FaultEnv, through: string | undefined, request: (recipient: Member) => Refusal): Refusal {
   const recipient = findRecipient(env, through);
   if (recipient === undefined) return NO_LEADER;
-  return recipient.up ? request(recipient) : CONNECTION_REFUSED;
+  return refusedByRecipient(recipient) ?? request(recipient);
 }
 
 /**

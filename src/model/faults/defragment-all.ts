@@ -2,7 +2,8 @@ import { type Process, spawn, wait } from '../../engine/index.js';
 import type { Member } from '../etcd/index.js';
 import { isListed } from './cluster-state.js';
 import { beginDefragmentation } from './defragment.js';
-import { CONNECTION_REFUSED, type FaultEnv, fault } from './fault.js';
+import { type FaultEnv, fault } from './fault.js';
+import { refusedByRecipient } from './maintenance-request.js';
 import { startingWith } from './operator.js';
 
 export const defragmentAll = fault({
@@ -29,15 +30,16 @@ export const defragmentAll = fault({
   },
 });
 
-/** Like etcdctl, this goes on after a member that is down. The operation then stays unfinished. */
+/** Like etcdctl, this goes on after a member that is down or is a learner. The operation then stays unfinished. */
 function* defragmentEach(env: FaultEnv, first: Member): Process {
   let hasSkipped = false;
   for (const member of startingWith(first, env.members)) {
     if (!isListed(member, env.members)) continue;
-    if (member.up) yield* wait<void>((done) => beginDefragmentation(env, member, done));
+    const refusal = refusedByRecipient(member);
+    if (refusal === undefined) yield* wait<void>((done) => beginDefragmentation(env, member, done));
     else {
       hasSkipped = true;
-      env.refused?.(`${member.name}: ${CONNECTION_REFUSED}`, 'defragment');
+      env.refused?.(`${member.name}: ${refusal}`, 'defragment');
     }
   }
   if (!hasSkipped) env.finished?.();

@@ -1,6 +1,7 @@
 import type { Member } from '../etcd/index.js';
 import { isResponsive } from './cluster-state.js';
-import { CONNECTION_REFUSED, type FaultEnv, fault } from './fault.js';
+import { type FaultEnv, fault } from './fault.js';
+import { refusedByRecipient } from './maintenance-request.js';
 
 export const defragment = fault({
   name: 'defragment',
@@ -21,8 +22,9 @@ export const defragment = fault({
     endMark: 'answers again',
   },
   inject(env, target) {
-    if (target.up) beginDefragmentation(env, target, () => env.finished?.());
-    else env.refused?.(CONNECTION_REFUSED);
+    const refusal = refusedByRecipient(target);
+    if (refusal === undefined) beginDefragmentation(env, target, () => env.finished?.());
+    else env.refused?.(refusal);
     return undefined;
   },
 });

@@ -6,7 +6,8 @@
  * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
  */
 
-import { ALREADY_COMPACTED } from '../etcd/etcdctl.js';
+import { ETCD_ERRORS } from '../api/index.js';
+import { ALREADY_COMPACTED, refusesOperators } from '../etcd/etcdctl.js';
 import type { Member } from '../etcd/index.js';
 import type { Answered, Maintenance } from '../etcd/maintenance.js';
 import { mostAdvanced } from './cluster-state.js';
@@ -18,9 +19,16 @@ interface MaintenanceRequest {
   readonly isAppliedAt: (member: Member) => boolean;
 }
 
+/** The error of an operator's request to a member that is down or is a learner; undefined for any other member. */
+export function refusedByRecipient(member: Member): string | undefined {
+  if (!member.up) return CONNECTION_REFUSED;
+  return refusesOperators(member) ? ETCD_ERRORS.notForLearner.text : undefined;
+}
+
 export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppliedAt }: MaintenanceRequest): void {
-  if (target.maintenance === undefined) {
-    env.refused?.(CONNECTION_REFUSED);
+  const refusal = refusedByRecipient(target);
+  if (refusal !== undefined) {
+    env.refused?.(refusal);
     return;
   }
   const hasEffect = (): boolean => {
@@ -33,7 +41,7 @@ export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppl
 
   // Until the target responds, it may still be at work, as it is during a physical compaction.
   env.track?.({ hasBegun: isApplied });
-  send(target.maintenance, (error) => {
+  send(target.maintenance!, (error) => {
     if (error === undefined || error === ALREADY_COMPACTED || isApplied()) env.finished?.();
     else {
       env.refused?.(error);

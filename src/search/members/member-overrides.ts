@@ -18,6 +18,7 @@ const WITHOUT_LATER_CORRECTIONS = {
   defragmentationWaitsForBackups: false,
   drawsSuccessor: false,
   isBackedUpFromReachableHost: false,
+  refusesOperatorsAsLearner: false,
 } as const;
 
 /**

@@ -208,3 +208,38 @@ describe('a plan that switches off two of three founders for good', () => {
     expect(() => runPlan(faults, { cluster: { members } })).toThrow('unreachable quorum');
   });
 });
+
+describe('a learner', () => {
+  const cluster = { members: ['m1', 'm2', 'm3', { name: 'm4', spare: true }] };
+  const withLearner = (step: object, promote = false) =>
+    runPlan(
+      [
+        { at: '100ms', action: 'add-learner', target: 'm4', promote },
+        { at: '2s', target: 'm4', ...step },
+      ],
+      { cluster, seconds: 3 },
+    );
+
+  test.each([{ action: 'defragment' }, { action: 'compact' }, { action: 'delete-keys' }, { action: 'disarm' }])(
+    'refuses $action until it is promoted',
+    (step) => {
+      expect(withLearner(step).notInjected).toMatchObject([{ error: 'etcdserver: rpc not supported for learner' }]);
+      expect(withLearner(step, true).notInjected).toBeUndefined();
+    },
+  );
+
+  test('refuses to change the members, and is skipped by defragment-all', () => {
+    expect(withLearner({ action: 'change-members', target: 'm3', through: 'm4' }).timeline).toContain(
+      'not supported for learner',
+    );
+    expect(withLearner({ action: 'defragment-all' }).timeline).toContain('m4: etcdserver: rpc not supported');
+  });
+
+  test('cannot be added as a voter', () => {
+    expect(withLearner({ action: 'change-members', change: 'add' }).timeline).toContain('Peer URLs already exists');
+  });
+
+  test('sends a backup', () => {
+    expect(withLearner({ action: 'save-snapshot' }).timeline).toContain('end of save-snapshot m4');
+  });
+});
