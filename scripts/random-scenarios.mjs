@@ -1,17 +1,19 @@
-// node scripts/random-scenarios.mjs [--count N] [--seed S] [--streams] > list.yaml
+// node scripts/random-scenarios.mjs [--count N] [--seed S] [--streams | --plans] > list.yaml
 //
 // Draws scenarios with one or two faults for scripts/record-trials.mjs. With --streams they have leases and watches, and only what
-// clientv3 can do. Run `npm run build` first.
+// clientv3 can do. With --plans they are maintenance plans of two to five steps instead. Run `npm run build` first.
 
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
 import { choicesFor } from './comparing/choices.mjs';
+import { drawPlan } from './random-plans.mjs';
 
 const { values: options } = parseArgs({
   options: {
     count: { type: 'string', default: '40' },
     seed: { type: 'string', default: '1' },
     streams: { type: 'boolean' },
+    plans: { type: 'boolean' },
   },
 });
 
@@ -92,4 +94,7 @@ function drawScenario(name) {
 }
 
 const names = Array.from({ length: Number(options.count) }, (_, i) => String(i + 1).padStart(2, '0'));
-process.stdout.write(stringify(names.map((number) => drawScenario(`random-${options.seed}-${number}`))));
+const scenarios = names.map((number, i) =>
+  options.plans ? drawPlan(`plan-${options.seed}-${number}`, i) : drawScenario(`random-${options.seed}-${number}`),
+);
+process.stdout.write(stringify(scenarios));

@@ -13,7 +13,8 @@ import { parse } from 'yaml';
 import { judgeValues, REPLICATIONS, ruleOf } from '../dist/analysis/verify/agreement.js';
 import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../dist/analysis/verify/allowance.js';
 import { isOfStream, seenOf, valuesOf } from '../dist/analysis/verify/observed.js';
-import { simulatedValues, withoutFaults } from '../dist/analysis/verify/simulated.js';
+import { runAndObserve, simulatedBaseline, withoutFaults } from '../dist/analysis/verify/simulated.js';
+import { isStep, judgeSteps } from '../dist/analysis/verify/steps.js';
 import { writeWhole } from '../dist/cli/whole-file.js';
 import { baselineOf } from '../dist/run/impact/baseline.js';
 import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
@@ -60,11 +61,17 @@ async function predict(written) {
   const { document } = fittedTo(machineFor(possible.scenario), possible);
   const { scenario } = parsed(document, slowedCallers(document, ASSUMED));
   const allowance = { ...NO_ALLOWANCE, stallMs: ASSUMED.stallMs };
-  const runs = Array.from({ length: REPLICATIONS }, (_, i) => simulatedValues(scenario, i, allowance));
+  const observed = Array.from({ length: REPLICATIONS }, (_, i) => runAndObserve(scenario, i, allowance));
+  const runs = observed.map((run, i) => valuesOf(run, simulatedBaseline(scenario, i, allowance)));
+  // Only the outcomes of an operator's steps are judged, so one attempt is stored for each outcome of a step.
+  const attempts = observed.flatMap((run) => run.attempts).filter(({ index }) => isStep(scenario.faults[index].action));
+  const steps = [
+    ...new Map(attempts.map(({ index, outcome }) => [`${index} ${outcome}`, { index, outcome }])).values(),
+  ];
   const metrics = [...new Set(runs.flatMap(Object.keys))].filter((metric) => options.driver || !isOfStream(metric));
   const commit = execFileSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { encoding: 'utf8' }).trim();
   const columns = Object.fromEntries(metrics.map((metric) => [metric, runs.map((run) => run[metric] ?? null)]));
-  const predicted = { at: new Date().toISOString(), commit, runs: columns };
+  const predicted = { at: new Date().toISOString(), commit, runs: columns, ...(steps.length > 0 && { steps }) };
   records.push({ name: written.name, scenario: document, allowedStallMs: ASSUMED.stallMs, predicted });
   console.log(`${written.name}: predicted`);
   await save();
@@ -109,6 +116,7 @@ async function measure(record) {
   const key = JSON.stringify([{ ...cluster, raft: 0, disk: 0 }, record.scenario.network, client, workload]);
   const quiet = withoutFaults(scenario) && (quietTrials.get(key) ?? (await run(withoutFaults(scenario))));
   const { trial, trouble, history } = judgeTrial(await run(scenario), quiet);
+  if (trial.failures.length > 0) console.log(`${record.name}: ${trial.failures.join('; ')}`);
   if (trouble !== undefined) {
     record.inconclusive = (record.inconclusive ?? 0) + 1;
     console.log(`${record.name}: inconclusive, since ${trouble}`);
@@ -119,6 +127,8 @@ async function measure(record) {
   const values = valuesOf(trial, usual);
   const verdicts = judgeValues([values], ruleOf(runsOf(record.predicted, trial.overhead)));
   const score = verdicts.map(({ trials, min, max, trialsNeeded, ...kept }) => kept);
+  const steps =
+    record.predicted.steps && judgeSteps(scenario, { measured: trial.attempts, simulated: record.predicted.steps });
   const machine = { cores: availableParallelism(), network, congestionControl };
   Object.assign(record, {
     measuredAt: new Date().toISOString(),
@@ -130,8 +140,10 @@ async function measure(record) {
     conditions: { ...machine, ...trial.conditions, ...trial.overhead },
     waitedForSetUp: true,
     score,
+    steps,
+    timeline: steps && trial.timeline,
   });
-  const misses = score.filter(({ outcome }) => outcome === 'disagrees');
+  const misses = [...score, ...(steps ?? [])].filter(({ outcome }) => outcome === 'disagrees');
   console.log(`${record.name}: ${misses.length === 0 ? 'agrees' : 'disagrees'}${history ? `, ${history}` : ''}`);
   for (const miss of misses) console.log(`  ${JSON.stringify(miss, rounded)}`);
   await save();
