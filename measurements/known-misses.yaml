@@ -248,3 +248,22 @@
   expected:
     write, median, overload: 3620
     errors, overload: 803
+
+- suite: maintenance
+  cause: A member that returns far behind, on a narrow link, serves clients too early. It is ready after one ReadIndex round, and then
+    still lacks the entries that were written meanwhile. Why a real member fails fewer requests is not known.
+  expected:
+    failed requests, return-behind: 14.6
+
+- suite: maintenance
+  cause: The outage of a second voter is a second too short, probably because a simulated member with an empty database starts at once.
+    At 50 requests per second, that second decides how many requests reach their timeout.
+  expected:
+    failed requests, grow-from-one-empty: 39.8
+
+- suite: maintenance
+  cause: A replacement fails one or two requests too few. The simulated operator kills the old member at the moment of its removal,
+    whereas the real one probably ran on a little longer.
+  expected:
+    failed requests, replace-live: 1
+    failed requests, replace-dead: 0.6

@@ -13,6 +13,7 @@ import { leaderTransfer } from './suites/leader-transfer.js';
 import { leaseExpiry } from './suites/lease-expiry.js';
 import { links } from './suites/links.js';
 import { loadedEpisodes } from './suites/loaded-episodes.js';
+import { maintenance } from './suites/maintenance.js';
 import { memory } from './suites/memory.js';
 import { operations } from './suites/operations.js';
 import { overload } from './suites/overload.js';
@@ -54,6 +55,7 @@ export const suites: readonly AnySuite[] = [
   overload,
   loadedEpisodes,
   operations,
+  maintenance,
   memory,
   leaseExpiry,
   published,
