@@ -45,7 +45,7 @@ export function withFailuresFirst<Of extends ReportOfCommand>(report: Of, scenar
 
   // The failed runs are added at the end, so that the links to the other runs keep their numbers.
   const runs = new RunList(content);
-  const rows = failures.flatMap((failure) => rowsOf(failure, runs));
+  const rows = failures.flatMap((failure) => rowsOf(failure, runs, report));
   const repetitions = failures.flatMap(({ repetition }) => repetition ?? []);
   const section: ReportSection = {
     ...headline,
@@ -70,11 +70,17 @@ function failuresOf(scenarios: readonly JudgedScenario[]): readonly Failure[] {
   return failures;
 }
 
-function rowsOf({ heading, assertion, failed }: Failure, runs: RunList): readonly SectionRow[] {
+function rowsOf(
+  { heading, assertion, failed }: Failure,
+  runs: RunList,
+  { otherBuild }: ReportOfCommand,
+): readonly SectionRow[] {
   const links = failed.slice(0, MAX_LINKED).map((each): SectionRow => {
     const { text, set, replication } = each.run.job;
     const finding = findingText(assertion, each);
-    const run = runs.add(text, set, { replication, failures: [`Failed: ${assertion.text} (${finding})`] });
+    // The playground simulates the run again, so another build's value must not stand above its verdict.
+    const failures = otherBuild === undefined ? [`Failed: ${assertion.text} (${finding})`] : undefined;
+    const run = runs.add(text, set, { replication, failures });
     return { cells: [{ text: finding, run }] };
   });
   return [{ cells: [heading] }, ...links];

@@ -53,6 +53,10 @@ async function reveal(): Promise<void> {
 <template>
   <QuestionList v-if="content === undefined" />
   <BackToReport v-else />
+  <p v-if="content?.otherBuild" class="notice">
+    This run is simulated by etcdsim {{ content.version }}. It may differ from the report, whose results were simulated by
+    etcdsim {{ content.otherBuild }}.
+  </p>
   <p v-if="notice" class="notice" role="status">{{ notice }}</p>
   <p v-if="failure" class="failure" role="alert">{{ failure }}</p>
   <template v-if="openedCounterexample">

@@ -16,6 +16,8 @@ export const REPORT_ID = 'report';
 export interface ReportContent {
   /** The version of etcdsim that made it. */
   readonly version: string;
+  /** Names the build of etcdsim that simulated the reported values, if they are stored results of another build than `version`. */
+  readonly otherBuild?: string | undefined;
   /** The texts of the scenarios. */
   readonly scenarios: readonly string[];
   readonly runs: readonly ReportedRun[];

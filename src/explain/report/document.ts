@@ -23,6 +23,7 @@ export interface ReportOfCommand extends Omit<Report, 'content'> {
   readonly content: Pick<ReportContent, 'scenarios' | 'runs'> & Partial<Pick<ReportContent, 'isOneRun'>>;
   readonly files?: ReportContent['files'];
   readonly plugIns?: ReportContent['plugIns'];
+  readonly otherBuild?: ReportContent['otherBuild'];
   /** The plug-ins that cannot be embedded in the report. The page then only shows the results. */
   readonly missing?: readonly string[];
 }

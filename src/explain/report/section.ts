@@ -55,15 +55,26 @@ interface StyledCell {
 }
 
 /** Sections as HTML, one below the other. All their text is escaped. */
-export function sectionsHtml(sections: readonly ReportSection[], { version, runs }: ReportContent): string {
+export function sectionsHtml(sections: readonly ReportSection[], content: ReportContent): string {
+  const { version, otherBuild, runs } = content;
   // If the report embeds no runs, values are plain text instead of links.
   const canOpenRuns = runs.length > 0;
+  const source = otherBuild === undefined ? '' : `, from the results of etcdsim ${otherBuild}`;
+  const signature = `Made by etcdsim ${version}${source}.`;
   return [
     `<article id="${REPORT_ID}">`,
+    ...(otherBuild === undefined ? [] : [`<p class="other-build">${escapeXml(otherBuildText(content))}</p>`]),
     ...sections.map((section, i) => sectionHtml(section, i === 0 ? 'h1' : 'h2', canOpenRuns)),
-    `<p class="note">Made by etcdsim ${escapeXml(version)}.</p>`,
+    `<p class="note">${escapeXml(signature)}</p>`,
     '</article>',
   ].join('\n');
+}
+
+/** The notice at the top of a report whose values another build has simulated. */
+function otherBuildText({ version, otherBuild, runs }: ReportContent): string {
+  const origin = `These results were simulated by etcdsim ${otherBuild}.`;
+  if (runs.length === 0) return origin;
+  return `${origin} A run that you open is simulated by another build, etcdsim ${version}, and may differ.`;
 }
 
 const HOW_TO_OPEN = 'Click a blue value to open its run in the playground.';

@@ -16,18 +16,17 @@ import type { OptionsOf } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
 import { printStderr } from '../../cli/output.js';
-import { version } from '../../cli/package-info.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import type { ValidScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 import { repeatableRuns } from '../../cli/whole-sweep.js';
-import { programFingerprint } from '../../host/files/fingerprints.js';
 import { balancerOptionIn } from '../../scenario/balancer-options.js';
 import type { mergeCommand } from './command-merge.js';
-import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
+import { type SweepIdentity, uncheckedText } from './identity.js';
 import { JOURNAL } from './journal.js';
 import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
+import { otherBuildOf, withBuildWarning } from './other-build.js';
 import { givenAssertions, mergeResults, type Part, readParts } from './parts.js';
 import { publish } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
@@ -47,7 +46,7 @@ export default async function merge(
   const { parts, folderProblems } = await readParts(folders, options.out);
   const { source: copy } = parts[0]!;
   const identity = { ...parts[0]!.identity, shard: undefined };
-  warnOfOtherVersion(identity);
+  const otherBuild = otherBuildOf(identity);
   const invocation = parts.find((part) => part.invocation !== undefined)?.invocation;
   const { source, valid: parsed } = await fromCopy(copy, invocation);
   const valid = withAxesOf(identity, parsed);
@@ -74,32 +73,25 @@ export default async function merge(
   // Failed assertions get no explanation (verdict), since that needs new runs, and `merge` simulates nothing.
   const runs = repeatableRuns(source, valid, cells, (run) => storedRepetition(run, identity));
   const assertions = await assertionsOf(valid, {});
-  const judged = [await checkAssertions(valid.scenario.name, assertions, runs, { ...options, hasVerdicts: false })];
+  const judged = await checkAssertions(valid.scenario.name, assertions, runs, { ...options, hasVerdicts: false });
   const folder =
     out.folder === undefined ? undefined : await SweepFolder.lock(out, { identity, source: copy, invocation });
   try {
     const merged = { cells, parts, isWhole: gaps.missing === 0 };
-    const about = { view, source, valid, files: copy.files, identity, missing: gaps.missing };
+    const about = { view, source, valid, files: copy.files, identity, otherBuild, missing: gaps.missing };
     await publish(cells, {
       ...about,
       store: folder && ((files) => folder.finishMerge(files, merged)),
       report,
       options,
-      judged,
+      judged: [judged],
     });
-    await conclude(session, judged, {});
+    await conclude(session, [withBuildWarning(judged, otherBuild)], {});
     for (const text of givenAssertions(parts))
       printStderr(`skipped: ${text} (--expect applies only to the sweep command that it was passed to)`);
   } finally {
     await folder?.close();
   }
-}
-
-function warnOfOtherVersion(identity: SweepIdentity): void {
-  if (identity.version === version()) return;
-  printStderr(
-    `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
-  );
 }
 
 /**
@@ -143,7 +135,7 @@ function warnOfParts(parts: readonly Part[], folderProblems: readonly string[]):
 /** Says what is missing, and gives the commands that make it. Only the build that made the other shards can add to them. */
 function missingRunsError(gaps: MissingRuns, parts: readonly Part[]): string {
   const { problem, commands } = missingText(gaps, parts);
-  const { identity } = parts[0]!;
-  const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
+  const otherBuild = otherBuildOf(parts[0]!.identity);
+  const how = otherBuild === undefined ? '' : ` with etcdsim ${otherBuild}`;
   return `error: ${problem}\nhint: run the missing shards${how}, then merge again; --partial shows the finished runs\n${commands}`;
 }

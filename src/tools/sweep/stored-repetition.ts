@@ -7,17 +7,16 @@
 
 import { dirname, resolve } from 'node:path';
 import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/repeat-command.js';
-import { fingerprint, programFingerprint } from '../../host/files/fingerprints.js';
+import { fingerprint } from '../../host/files/fingerprints.js';
 import type { Input } from '../../host/files/identity.js';
-import { buildText, type SweepIdentity } from './identity.js';
+import type { SweepIdentity } from './identity.js';
+import { otherBuildOf } from './other-build.js';
 
 export async function storedRepetition(run: RunToRepeat, identity: SweepIdentity): Promise<Repetition> {
-  const { origin } = identity;
-  if (origin?.build !== programFingerprint()) {
-    return { missing: `the run was made by another build: etcdsim ${buildText(identity)}` };
-  }
+  const otherBuild = otherBuildOf(identity);
+  if (otherBuild !== undefined) return { missing: `the run was made by another build: etcdsim ${otherBuild}` };
   const { repetitionOf } = await import('../../cli/repeat-command.js');
-  return repetitionOf(run, await storedFiles(run, origin.inputs));
+  return repetitionOf(run, await storedFiles(run, identity.origin!.inputs));
 }
 
 /** Recognises the files of a sweep by their content, wherever they lie. */

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
@@ -97,6 +97,23 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     }
     await page.getByRole('button', { name: 'Share' }).click();
     expect(await page.locator('.share code').first().textContent()).toContain(`--replication ${replication}`);
+    expect(troubles).toEqual([]);
+  });
+
+  test("names both builds above a run that is opened from another build's results, and omits the stored value", async () => {
+    const out = emptyFolder();
+    const file = join(emptyFolder(), 'stored.html');
+    const released = 'test/released/1.11.0-a154aeda';
+    cpSync(`${released}/sweep`, out, { recursive: true });
+    const sweep = ['sweep', `${released}/shrink.yaml`, '--vary', 'delay=1ms,10ms', '--out', out, '--resume'];
+    await invoke(...sweep, '--expect', 'wait_p99 < 1us', '--report', file);
+
+    const { page, troubles } = await open(browser, { file });
+    await page.getByText('These results were simulated by etcdsim 1.11.0 (commit a154aeda').waitFor();
+    await page.locator('#report table a').first().click();
+    await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
+    expect(await page.locator('.notice').textContent()).toMatch(/This run is simulated by .* \(commit a154aeda, /);
+    expect(await page.locator('.failed-assertion').count()).toBe(0);
     expect(troubles).toEqual([]);
   });
 
