@@ -25,6 +25,7 @@ async function etcdsim(fault: string, command: string, ...flags: readonly string
 test.each([
   ['remove-member', 'm3', /^m3 +removed /m],
   ['memberRemove', 'm3', /^m3 +removed /m],
+  ['remove', 'm3', /^m3 +removed /m],
   ['add-member', 'm4', /^m4 +follower /m],
 ])('the line in the hint for %s does just that', async (action, target, row) => {
   const refused = await etcdsim(`{ at: 6s, action: ${action}, target: ${target} }`, 'lint');
@@ -33,6 +34,16 @@ test.each([
   const { stdout } = await etcdsim(line, 'run', '--jobs', '1');
   expect(stdout).toMatch(row);
 });
+
+test.each(['delete', 'del, prefix: /a', 'remove, prefix: /a', 'delete-range'])(
+  'the line in the hint for the action %s deletes keys',
+  async (action) => {
+    const { stderr } = await etcdsim(`{ at: 6s, target: m3, action: ${action} }`, 'lint');
+    const line = /^ {2}(\{.*\})$/m.exec(stderr)![1]!;
+    expect(line).toContain('action: delete-keys');
+    expect((await etcdsim(line, 'lint')).exitCode).toBe(0);
+  },
+);
 
 test('the hint for adding a member that is no spare says how to make it one', async () => {
   const { unwrapped } = await etcdsim('{ at: 1s, action: add-member, target: m3 }', 'lint');
