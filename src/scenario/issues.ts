@@ -8,6 +8,7 @@ import { withoutSecrets } from '../words/address.js';
 import { type ErrorPlace, printable, type ScenarioError } from './error.js';
 import { lineToPaste, type SettingExample, yamlLine } from './examples.js';
 import { keyByOtherName, type Translation, translationOf, type UnknownKey } from './guessed-keys.js';
+import { listItemPath } from './list-item-path.js';
 import { formatPath, isMap, type KeyPath, startsWith, valueAt } from './path.js';
 import { SCENARIO } from './schema.js';
 import {
@@ -79,7 +80,7 @@ function adviceOnKey(
     return { hint: 'give the RTT between zones, and the zone of each host', examples };
   }
   const unknown = { path, data, known };
-  const translation = translationOf(unknown);
+  const translation = translationOf(unknown) ?? (place === 'flag' ? settingInListItem(unknown) : undefined);
   if (translation !== undefined) return withLines(translation, { unknown, place });
   const suggestions = suggestionsFor(unknown);
   if (suggestions.length === 0) return { hint: isWeight(unknown) ? OTHER_OPERATIONS : NO_SUGGESTION };
@@ -100,6 +101,17 @@ function adviceOnKey(
     advice.examples!.length > 0 &&
     shown.every(({ examples }) => !examples.some((each) => contains(each.value, value)));
   return dropsValue ? { ...advice, hint: `${advice.hint} Put in your own value.` } : advice;
+}
+
+/** For `--set fault.at=1s`: the same key in one of the scenario's faults. Setting the whole list would drop the other keys and items. */
+function settingInListItem({ path, data }: UnknownKey): Translation | undefined {
+  const written = valueAt(data, path);
+  const [only, ...others] = isMap(written) ? Object.entries(written) : [];
+  if (only === undefined || others.length > 0) return undefined;
+  const [key, value] = only;
+  const item = listItemPath([...path, key], data);
+  if (item === undefined || item.isListNeeded) return undefined;
+  return didYouMean([{ name: formatPath(item.path), examples: [{ path: item.path, value }] }]);
 }
 
 /** Nothing says what the key was for, so removing it may change the experiment. */

@@ -17,7 +17,14 @@ import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
 import { pathsSetBy } from './cases.js';
 import type { AxisCell } from './cells.js';
-import { axisBelowMisplacedKey, axisOfFaults, axisOfTranslations, axisOfWords, type MeantAxis } from './meant-axis.js';
+import {
+  axisBelowMisplacedKey,
+  axisInListItem,
+  axisOfFaults,
+  axisOfTranslations,
+  axisOfWords,
+  type MeantAxis,
+} from './meant-axis.js';
 import type { Axis } from './values.js';
 
 /** Separates the axes that are well formed and do not overlap from the others, for which it returns errors. */
@@ -25,7 +32,9 @@ export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]
   const errors: ScenarioError[] = [];
   const valid: Axis[] = [];
   for (const axis of axes) {
-    const own = [...ownErrors(axis, data), ...overlaps(axis, valid)];
+    const own = ownErrors(axis, data);
+    // An axis with a wrong path may not overlap once the path is corrected.
+    if (own.length === 0) own.push(...overlaps(axis, valid, data));
     errors.push(...own);
     if (own.length === 0) valid.push(axis);
   }
@@ -92,7 +101,7 @@ export function withCell(data: unknown, cell: AxisCell): unknown {
   }, data);
 }
 
-function ownErrors(axis: Axis, data: unknown): readonly ScenarioError[] {
+function ownErrors(axis: Axis, data: unknown): ScenarioError[] {
   const errors: ScenarioError[] = [];
   const notVaried = [axis.path, ...pathsSetBy(axis)].find((path) => NOT_VARIED.includes(path.split('.')[0]!));
   if (notVaried !== undefined) {
@@ -102,25 +111,31 @@ function ownErrors(axis: Axis, data: unknown): readonly ScenarioError[] {
   }
   const seen = new Set<string>();
   for (const value of axis.values) {
-    const add = (message: string, hint?: string) => errors.push({ place: value.place, path: axis.path, message, hint });
-    if (seen.has(value.text) && !axis.isSampled)
-      add(`expected each value once, found ${value.text} a second time`, 'remove it');
+    if (seen.has(value.text) && !axis.isSampled) {
+      const message = `expected each value once, found ${value.text} a second time`;
+      errors.push({ place: value.place, path: axis.path, message, hint: 'remove it' });
+    }
     seen.add(value.text);
     const applied = applySetting(data, { path: axis.path, value: value.text });
     // A wrong path is wrong with every value.
-    if ('problem' in applied && errors.at(-1)?.message !== applied.problem) add(applied.problem, applied.hint);
+    if (!('problem' in applied) || errors.at(-1)?.message === applied.problem) continue;
+    const error = { place: value.place, path: axis.path, message: applied.problem, hint: applied.hint };
+    const meant = axisInListItem(axis, data);
+    errors.push(meant === undefined ? error : withMeantAxis(error, meant));
   }
   return errors;
 }
 
 /** If one axis sets a value inside that of another, the later one would undo the earlier. */
-function overlaps(axis: Axis, others: readonly Axis[]): readonly ScenarioError[] {
+function overlaps(axis: Axis, others: readonly Axis[], data: unknown): readonly ScenarioError[] {
   for (const other of others) {
     const shared = pathsSetBy(other).find((earlier) => pathsSetBy(axis).some((later) => overlap(earlier, later)));
     if (shared === undefined && other.path !== axis.path) continue;
     const message = `expected independent axes, found one that overlaps with ${other.path}`;
     const hint = shared && (axis.cases ?? other.cases) ? `set ${shared} in only one of the two` : 'vary one of the two';
-    return [{ place: axis.place, path: axis.path, message, hint }];
+    const error = { place: axis.place, path: axis.path, message, hint };
+    const meant = other.cases ? undefined : axisInListItem(axis, data);
+    return [meant?.needs === undefined ? error : withMeantAxis(error, meant)];
   }
   return [];
 }
@@ -160,6 +175,10 @@ function axisError(
   const error = errorInSweep(problem, blamed.value.placeOfProblem?.(problem) ?? place);
 
   // If the axis's path is wrong, suggest the axis that was probably meant.
+  const inListItem = related && axisInListItem(related.axis, data);
+  // If the problem lies within the item, the path has reached the item and is not at fault.
+  const reachesItem = problem.path.some((key) => typeof key === 'number');
+  if (inListItem !== undefined && !reachesItem) return withMeantAxis(error, inListItem);
   if (related && problem.atKey && !related.axis.cases && formatPath(problem.path) === related.axis.path)
     return withAxisExamples(problem, related.axis, data);
   if (related && problem.atKey && !related.axis.cases) {

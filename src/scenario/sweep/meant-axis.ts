@@ -11,6 +11,7 @@ import { readYamlValue } from '../document.js';
 import { type SettingExample, yamlLine } from '../examples.js';
 import { likelyPaths } from '../find-path.js';
 import { translationOf } from '../guessed-keys.js';
+import { listItemPath } from '../list-item-path.js';
 import { allOptions, optionAt } from '../option-at.js';
 import { formatPath, type KeyPath, parsePath, startsWith, valueAt, withValueAt } from '../path.js';
 import { isWeight } from '../suggestions.js';
@@ -64,6 +65,17 @@ export function axisOfTranslations(path: KeyPath, texts: readonly string[], data
 /** A range may stand for thousands of values, which no hint should list. */
 const MAX_VALUES_LENGTH = 200;
 
+/** For an axis that is meant to vary a key in an item of a list, as `fault.at` is: the path with the item's position. */
+export function axisInListItem(axis: Axis, data: unknown): MeantAxis | undefined {
+  const item = listItemPath(parsePath(axis.path) ?? [], data);
+  const values = axis.values.map(({ text }) => text);
+  if (item === undefined || values.join().length > MAX_VALUES_LENGTH) return undefined;
+  // If the file sweeps the whole list, the two axes would overlap. Setting the list on the command line replaces the file's axis.
+  const isListSwept = valueAt(data, ['sweep', 'axes', formatPath(item.list.path)]) !== undefined;
+  const needsList = item.isListNeeded || (isListSwept && axis.place.kind === 'flag');
+  return { path: formatPath(item.path), values, ...(needsList && { needs: item.list }) };
+}
+
 /**
  * For an axis whose path goes on after an unknown key, as `operations.lget` does: the same path below the setting that this key stands for.
  *
@@ -79,7 +91,12 @@ export function axisBelowMisplacedKey(unknown: KeyPath, axis: Axis, data: unknow
     ...likelyPaths(unknown, data).map((path) => parsePath(path)!),
   ];
   const rest = written.slice(unknown.length);
-  const parent = parents.find((path) => !('missing' in optionAt(data, [...path, ...rest], SHIPPED_CHOICES)));
+  // `optionAt` accepts any key below a list, but only a position is valid there.
+  const lacksPosition = (path: KeyPath): boolean =>
+    Array.isArray(valueAt(data, path)) && !/^\d+$/.test(String(rest[0]));
+  const parent = parents.find(
+    (path) => !lacksPosition(path) && 'type' in optionAt(data, [...path, ...rest], SHIPPED_CHOICES),
+  );
   if (parent === undefined) return undefined;
 
   const meant = { path: formatPath([...parent, ...rest]), values: axis.values.map(({ text }) => text) };
