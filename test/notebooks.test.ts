@@ -1,9 +1,15 @@
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error: a plain script
+import { pythonOutputs } from '../scripts/notebooks/python.mjs';
+// @ts-expect-error: a plain script
 import { codeCells, notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.mjs';
+import { emptyFolder } from './cli/invoke.js';
 
 interface Output {
   readonly execution_count?: number;
+  readonly text?: readonly string[];
   readonly data?: Readonly<Record<string, unknown>> | undefined;
 }
 
@@ -23,5 +29,35 @@ describe.each(notebooks() as string[])('%s', (file) => {
     );
     expect(shown.flat().length).toBeGreaterThan(0);
     expect(outputsOf(file).map(comparable)).toEqual(shown.map(comparable));
+  });
+});
+
+describe('delay-sweep.ipynb with other balancers', { tags: 'jupyter' }, () => {
+  /** Executes a copy of the notebook that sweeps these balancers. @returns the labels in the legend of each figure */
+  function legendsWith(balancers: string): readonly (readonly string[])[] {
+    const notebook = readNotebook('delay-sweep.ipynb');
+    for (const cell of codeCells(notebook)) {
+      cell.source = cell.source
+        .join('')
+        .replace(/--vary delay=.*'/, `--vary delay=0ms --vary balancer=${balancers} --replications 1 --jobs 1'`)
+        .replaceAll("'../", `r'${resolve('.')}/`)
+        .replace('plt.show()', "print('legend', *axes.get_legend_handles_labels()[1], sep='|')");
+    }
+    const file = join(emptyFolder(), 'copy.ipynb');
+    writeFileSync(file, JSON.stringify(notebook));
+    const outputs: readonly Output[] = pythonOutputs(file).flat();
+    const lines = outputs.flatMap(({ text = [] }) => text).filter((line) => line.startsWith('legend|'));
+    return lines.map((line) => line.trim().split('|').slice(1));
+  }
+
+  it('draws each swept balancer, and compares them with the first if round robin is missing', () => {
+    expect(legendsWith('random,pick-leader,nearest')).toEqual([
+      ['random, simulated', 'pick-leader, simulated', 'pick-leader, thesis', 'nearest, simulated'],
+      ['pick-leader, simulated pairs of runs', 'nearest, simulated pairs of runs'],
+    ]);
+  });
+
+  it('draws a single balancer that the thesis did not measure', () => {
+    expect(legendsWith('random')).toEqual([['random, simulated']]);
   });
 });
