@@ -127,11 +127,19 @@ function matrixCells(below: readonly MatrixRow[], names: readonly string[]): rea
       }
       // A column of remarks has no time at all.
       if (!isTime(time) && !hasTimes[i]) return [];
-      if (!isName(to)) {
+      if (to === '') {
         throw new TableError(
           row,
           `"${time}" is in column ${i + 2}, whose heading does not name a member`,
           'a decimal comma needs quotes, or semicolons between the columns',
+        );
+      }
+      // Ignoring the rest of a heading such as `waw (us)` would read its times in the wrong unit.
+      if (!isName(to)) {
+        throw new TableError(
+          row,
+          `"${time}" is below the heading "${to}", which does not name a member`,
+          "write only the member's name there; a unit belongs in the header's first cell, as in rtt_ms",
         );
       }
       if (!isTime(time)) throw new TableError(row, `expected a time from ${from} to ${to}, found "${time}"`, TIME_HINT);
