@@ -157,7 +157,7 @@ function requestChange({ members }: FaultEnv, { recipient, target, isAdded }: Si
 }
 
 function propose(recipient: Member, added: readonly Member[], removed: readonly Member[]): void {
-  for (const member of added) if (!member.up) member.startAsVoter(recipient);
+  for (const member of added) if (!member.up) member.join({ isSecondVoter: recipient.awaitsSecondVoter });
   recipient.proposeConfChange(
     ...added.map(({ id }) => ({ type: 'ConfChangeAddNode', nodeId: id }) as const),
     ...removed.map(({ id }) => ({ type: 'ConfChangeRemoveNode', nodeId: id }) as const),

@@ -58,10 +58,10 @@ function* replace(env: FaultEnv, member: Member): Process {
     return;
   }
 
-  const removedAtIndex = leaderOf(members)!.appliedIndex;
+  // Ask the leader before the old machine ends, since the member may have removed itself as the leader.
+  const { appliedIndex: removedAtIndex, awaitsSecondVoter } = leaderOf(members)!;
   replaceMachine(env, member, isLearner);
-  if (isLearner) member.start();
-  else member.startAsVoter(leaderOf(members)!);
+  member.join({ isSecondVoter: awaitsSecondVoter && !isLearner });
   yield* add(env, member, { isLearner, removedAtIndex });
   const committed = leaderOf(members)?.commitIndex ?? 0;
   yield* until(simulator, () => member.appliedIndex >= committed);

@@ -89,6 +89,17 @@ describe('a removed member', () => {
   });
 });
 
+test('a member is replaced even if it has become the leader before its removal', () => {
+  // m2 is too slow to campaign, so m3 takes over from m1, and then removes itself.
+  const members = ['m1', { name: 'm2', raft: { 'election-timeout': '1500ms' } }, 'm3'];
+  const faults = [
+    { at: '1s', action: 'crash', target: 'm1', for: '6s' },
+    { at: '1100ms', action: 'replace-member', target: 'm3' },
+  ];
+  const { timeline } = runPlan(faults, { cluster: { members, raft: { 'strict-reconfig-check': false } }, seconds: 20 });
+  expect(timeline).toMatch(/m3 leads.*end of replace-member m3/s);
+});
+
 describe('a second voter', () => {
   const members = ['m1', { name: 'm2', spare: true }];
   const addition = [{ at: '2s', action: 'change-members', change: 'add', target: 'm2' }];
