@@ -12,7 +12,7 @@ import { Stream } from '../dist/engine/index.js';
 import { drawSchedule } from '../dist/search/members/random-schedule.js';
 import { runSchedule } from '../dist/search/members/run.js';
 import { hasFault } from '../dist/search/members/schedule.js';
-import { LONGER_LIMIT_FACTOR, slowestWait } from '../dist/search/slow-recovery.js';
+import { LONGER_LIMIT_FACTOR } from '../dist/search/slow-recovery.js';
 
 const DELAYS_MS = [50, 90, 150, 300];
 
@@ -29,13 +29,13 @@ function measure(delayMs, { seed, count }) {
   const schedules = riskySchedules(seed, delayMs);
   for (let i = 0; i < count; i++) {
     const schedule = schedules.next().value;
-    const { violation, waits } = runSchedule(schedule);
+    const { violation, waits, slowWait } = runSchedule(schedule);
     if (violation !== undefined) {
       result.violations++;
       console.error(`violated: ${violation.property}: ${violation.text}\n${JSON.stringify(schedule)}`);
       continue;
     }
-    if (slowestWait(waits) !== undefined) result.slowRuns++;
+    if (slowWait !== undefined) result.slowRuns++;
     const fractions = waits.map(({ waitedUs, limitUs }) => waitedUs / (LONGER_LIMIT_FACTOR * limitUs));
     result.longestFraction = Math.max(result.longestFraction, ...fractions);
   }

@@ -22,7 +22,7 @@ import { type AnySchedule, LEVELS } from './levels.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 import { type RunSetup, runOnce } from './run-once.js';
 import { drawPlan, type RunPlan, runPlan, scheduleOf, varyPlan } from './run-plan.js';
-import { addSlowRecoveries, type SlowRecoveries, slowestWait } from './slow-recovery.js';
+import { addSlowRecoveries, type SlowRecoveries } from './slow-recovery.js';
 import {
   addSituations,
   type BatchSituations,
@@ -195,7 +195,7 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
     const plan = example === undefined ? drawPlan(draws, level, options) : varyPlan(draws, example, options);
     const encounters = new EncounterLog(example === undefined ? 0 : example.moment.atMs + 1);
     const result = await runOnce(options, (runOptions) => runPlan(plan, { ...runOptions, encounters }));
-    const { violation, known, waits, needsClock, calledDecisions, coverage, events } = result;
+    const { violation, known, slowWait, needsClock, calledDecisions, coverage, events } = result;
 
     if (needsClock) {
       tally.abandonedRuns++;
@@ -205,7 +205,6 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
       for (const name of calledDecisions ?? []) tally.calledDecisions.add(name);
     }
     if (known !== undefined) addKnown(tally, { ...known, run, runs: 1 });
-    const slowWait = violation === undefined ? slowestWait(waits) : undefined;
     if (slowWait !== undefined)
       tally.slowRecoveries = addSlowRecoveries(tally.slowRecoveries, { runs: 1, longest: { ...slowWait, run } });
     if (violation !== undefined) tally.found = { level, run, schedule: await scheduleOf(plan, options), violation };

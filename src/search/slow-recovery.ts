@@ -3,7 +3,8 @@
  *
  * Once the faults have ended, the checker *waits* for several things, such as a leader or a write, and each wait has a *limit*.
  * A run that violates liveness by missing a limit is repeated with longer limits (members/run.ts). A cluster that fails again is
- * *stuck*. A run that passes, although one of its waits exceeded the first limit, has a *slow recovery*.
+ * *stuck*, and one that recovers in the repetition has a *slow recovery*. A run that needs no repetition has a slow recovery only if
+ * one of its waits was far beyond its limit.
  *
  * Example: a variant campaigns only after 90 s without a leader. The run misses the limit of 30 s, and its repetition passes.
  */
@@ -13,6 +14,12 @@ import { countedInDigits } from '../words/number.js';
 
 /** The limits of a repetition are this many times as long as the first limits. */
 export const LONGER_LIMIT_FACTOR = 4;
+
+/**
+ * A run that needs no repetition is slow only if a wait took more than this many times its limit. Unchanged etcd 3.5.15 often needs
+ * about 35 s after a power cut, against a limit of 30 s, because TCP's keepalive alone takes 30 s to end a dead stream.
+ */
+export const TOLERATED_FACTOR = 1.5;
 
 /** A wait that has ended in success. */
 export interface Wait {
@@ -30,9 +37,9 @@ export interface SlowRecoveries {
   readonly longest: Wait & { readonly run: number };
 }
 
-/** The longest of a run's waits that exceeded their limit; undefined if the run recovered in time. */
-export function slowestWait(waits: readonly Wait[] = []): Wait | undefined {
-  const late = waits.filter(({ waitedUs, limitUs }) => waitedUs > limitUs);
+/** The longest of the waits that took more than `factor` times their limit; undefined if there is none. */
+export function slowestWait(waits: readonly Wait[] = [], factor = 1): Wait | undefined {
+  const late = waits.filter(({ waitedUs, limitUs }) => waitedUs > factor * limitUs);
   return late.sort((a, b) => b.waitedUs - a.waitedUs)[0];
 }
 

@@ -79,6 +79,8 @@ export interface CheckedRun {
   readonly known?: KnownViolation | undefined;
   /** With complete members: how long the checker waited for each part of the recovery. */
   readonly waits?: readonly Wait[];
+  /** If the run has passed with a slow recovery (slow-recovery.ts): the longest wait that was too long. */
+  readonly slowWait?: Wait | undefined;
   /** Whether the run was abandoned, because its variant needs a clock and its level has none. */
   readonly needsClock?: boolean;
   /** The decisions of the variant that the run has called. */

@@ -12,7 +12,7 @@ import { checkSafety, checkSchedule, type Variant, variant } from '../../src/ind
 import { type ReplayedRun, replaySchedule } from '../../src/search/counterexample.js';
 import { runSchedule } from '../../src/search/members/run.js';
 import type { Schedule } from '../../src/search/members/schedule.js';
-import { addSlowRecoveries, type SlowRecoveries, slowestWait } from '../../src/search/slow-recovery.js';
+import { addSlowRecoveries, type SlowRecoveries, slowestWait, TOLERATED_FACTOR } from '../../src/search/slow-recovery.js';
 import type { CheckedRun } from '../../src/search/subject.js';
 import { emptyFolder, typed } from '../cli/invoke.js';
 import { spawnSync } from '../processes.js';
@@ -37,12 +37,13 @@ function replayWith(...plugIns: readonly (Variant | Invariant)[]): ReplayedRun {
 }
 
 describe('a cluster without a leader', () => {
-  test('for 10 s passes without a slow recovery', () => {
-    expect(replayWith(waiting(() => 10))).toMatchObject({ violation: undefined, slowWait: undefined });
+  // 35 s and 43 s exceed the limit of 30 s, but not 1.5 times that limit.
+  test.each([10, 35, 43])('for %i s passes without a slow recovery', (seconds) => {
+    expect(replayWith(waiting(() => seconds))).toMatchObject({ violation: undefined, slowWait: undefined });
   });
 
   // Except at 90 s, the leader appears only while the clients already try their writes.
-  test.each([45, 90, 130, 235])('for %i s passes with a slow recovery of that length', (seconds) => {
+  test.each([48, 90, 130, 235])('for %i s passes with a slow recovery of that length', (seconds) => {
     const { violation, slowWait } = replayWith(waiting(() => seconds));
     expect(violation).toBeUndefined();
     expect(slowWait?.limitUs).toBe(30e6);
@@ -104,9 +105,8 @@ describe('a cluster with a member that is cut off for good', () => {
     return runSchedule(schedule, { plugIns: () => new PlugInUse([recognise('test', slowVariant)]) });
   }
 
-  function expectSlowRecovery({ violation, waits }: CheckedRun, seconds: number): void {
+  function expectSlowRecovery({ violation, slowWait }: CheckedRun, seconds: number): void {
     expect(violation).toBeUndefined();
-    const slowWait = slowestWait(waits);
     expect(slowWait).toMatchObject({ awaited: 'a leader with up-to-date followers', limitUs: 30e6 });
     expect(Math.abs(slowWait!.waitedUs / 1e6 - seconds)).toBeLessThan(3);
   }
@@ -119,7 +119,7 @@ describe('a cluster with a member that is cut off for good', () => {
     expect(slowestWait(waits)).toBeUndefined();
   });
 
-  test.each([45, 55, 170, 235])('has a slow recovery after %i s without a leader, with pick-first', (seconds) => {
+  test.each([48, 55, 170, 235])('has a slow recovery after %i s without a leader, with pick-first', (seconds) => {
     expectSlowRecovery(runWith('pick-first', seconds), seconds);
   });
 
@@ -139,8 +139,10 @@ describe('a cluster with a member that is cut off for good', () => {
 
 describe('unchanged etcd on long links', () => {
   test('has a slow recovery after a power cut of both followers', () => {
-    const { waits, coverage } = runSchedule(readJson('found/distant-followers-lose-power.json'));
-    expect(slowestWait(waits)?.awaited).toBe('a read by every client');
+    const { slowWait, coverage } = runSchedule(readJson('found/distant-followers-lose-power.json'));
+    expect(slowWait?.awaited).toBe('a read by every client');
+    // The run needed a repetition, so the tolerance does not apply.
+    expect(slowWait!.waitedUs).toBeLessThan(TOLERATED_FACTOR * slowWait!.limitUs);
     expect(coverage.counts.recoveries).toBe(1);
   });
 

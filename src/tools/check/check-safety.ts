@@ -25,7 +25,7 @@ import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-ou
 import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
 import type { CheckSettings } from '../../search/members/schedule.js';
 import { counterexampleOf } from '../../search/search.js';
-import { type SlowRecoveries, slowestWait, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
+import { type SlowRecoveries, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
 import {
   balancerShape,
@@ -167,11 +167,10 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   const [problem] = balancerShape(knownSettings(settings, { functionName: 'checkSchedule', level }), 'settings');
   if (problem !== undefined) throw new TypeError(problem);
   const withVariant = { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule;
-  const { violation, needsClock, waits } = runAtItsLevel(withVariant, { plugIns, waived });
+  const { violation, needsClock, slowWait } = runAtItsLevel(withVariant, { plugIns, waived });
   const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
   if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
   if (violation === undefined) {
-    const slowWait = slowestWait(waits);
     if (slowWait !== undefined) warnOnce(slowRunText(slowWait));
     return;
   }
