@@ -22,7 +22,7 @@ import { type AnySchedule, LEVELS } from './levels.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 import { type RunSetup, runOnce } from './run-once.js';
 import { drawPlan, type RunPlan, runPlan, scheduleOf, varyPlan } from './run-plan.js';
-import { addSlowRecoveries, type SlowRecoveries } from './slow-recovery.js';
+import { addSlowRecoveries, oneSlowRecovery, type SlowRecoveries } from './slow-recovery.js';
 import {
   addSituations,
   type BatchSituations,
@@ -206,7 +206,7 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
     }
     if (known !== undefined) addKnown(tally, { ...known, run, runs: 1 });
     if (slowWait !== undefined)
-      tally.slowRecoveries = addSlowRecoveries(tally.slowRecoveries, { runs: 1, longest: { ...slowWait, run } });
+      tally.slowRecoveries = addSlowRecoveries(tally.slowRecoveries, oneSlowRecovery(slowWait, run));
     if (violation !== undefined) tally.found = { level, run, schedule: await scheduleOf(plan, options), violation };
   }
   tally.situations[level] = counter.counted;

@@ -5,7 +5,13 @@
  * *variant*, which replaces some of etcd's *decisions*. An *occasion* is a moment at which a property could have failed.
  */
 
-import { checkedProperties, isCheckedAt, type Properties, stableLeaderProperties } from '../checking/properties.js';
+import {
+  checkedProperties,
+  isCheckedAt,
+  type Properties,
+  RECOVERS_IN_TIME,
+  stableLeaderProperties,
+} from '../checking/properties.js';
 import type { PlugInDescription } from '../host/plug-ins/index.js';
 import { countedInDigits } from '../words/number.js';
 import type { Exploration } from './explore.js';
@@ -99,6 +105,7 @@ export function claimsOf(
   const omitted = [...waived, ...(variantWithoutStableLeader(plugIns) ? stableLeaderProperties() : [])];
   const all = Object.entries({
     ...checkedProperties(plugIns.flatMap(({ decisions }) => decisions ?? [])),
+    'speed of recovery': RECOVERS_IN_TIME in explored.levels.members.occasions ? [RECOVERS_IN_TIME] : [],
     [USER_INVARIANTS]: userInvariants,
   }).map(([about, names]) => [about, names.filter((name) => !omitted.includes(name))] as const);
   const isJudged = (name: string): boolean => occasionsOf(explored, name) > 0;

@@ -1,14 +1,16 @@
 /*
- * Keeps track of the runs of `etcdsim check` that pass, but recover slowly, so that a pass can say so.
+ * Keeps track of the runs of `etcdsim check` that recover slowly, so that a pass can say so, or so that they can fail.
  *
  * Once the faults have ended, the checker *waits* for several things, such as a leader or a write, and each wait has a *limit*.
  * A run that violates liveness by missing a limit is repeated with longer limits (members/run.ts). A cluster that fails again is
  * *stuck*, and one that recovers in the repetition has a *slow recovery*. A run that needs no repetition has a slow recovery only if
- * one of its waits was far beyond its limit.
+ * one of its waits was far beyond its limit. If the schedule has `failIfSlow`, a slow recovery violates Recovers In Time.
  *
  * Example: a variant campaigns only after 90 s without a leader. The run misses the limit of 30 s, and its repetition passes.
  */
 
+import type { Violation } from '../checking/index.js';
+import { RECOVERS_IN_TIME } from '../checking/properties.js';
 import { clockText } from '../words/duration.js';
 import { countedInDigits } from '../words/number.js';
 
@@ -30,6 +32,11 @@ export interface Wait {
   readonly limitUs: number;
 }
 
+/** A wait, and the time in its run at which it ended. */
+export interface TimedWait extends Wait {
+  readonly endUs: number;
+}
+
 /** The runs of a search that recovered only after the first limit. */
 export interface SlowRecoveries {
   readonly runs: number;
@@ -38,9 +45,26 @@ export interface SlowRecoveries {
 }
 
 /** The longest of the waits that took more than `factor` times their limit; undefined if there is none. */
-export function slowestWait(waits: readonly Wait[] = [], factor = 1): Wait | undefined {
+export function slowestWait(waits: readonly TimedWait[] = [], factor = 1): TimedWait | undefined {
   const late = waits.filter(({ waitedUs, limitUs }) => waitedUs > factor * limitUs);
   return late.sort((a, b) => b.waitedUs - a.waitedUs)[0];
+}
+
+/**
+ * A slow recovery as a violation. Its time is the end of the slow wait, unless the run had stopped before that.
+ *
+ * @param missed the violation at which the run with the first limits had stopped, if it needed a repetition
+ */
+export function slowViolation(wait: TimedWait, missed: Violation | undefined): Violation {
+  const { awaited, waitedUs, limitUs, endUs } = wait;
+  const text = `the checker had to wait ${clockText(waitedUs)} for ${awaited} (limit: ${clockText(limitUs)})`;
+  if (missed === undefined) return { property: RECOVERS_IN_TIME, atUs: endUs, member: '', text };
+  return { ...missed, property: RECOVERS_IN_TIME, text: `${text}; at this time, ${missed.text}` };
+}
+
+/** The slow recoveries of a search that has only this one. @param run the run's number */
+export function oneSlowRecovery({ awaited, waitedUs, limitUs }: Wait, run: number): SlowRecoveries {
+  return { runs: 1, longest: { awaited, waitedUs, limitUs, run } };
 }
 
 /** Adds up two parts of a search. Of two equally long waits, the earlier one is kept. */

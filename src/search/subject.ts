@@ -31,7 +31,7 @@ import type { CoverageMeter } from './coverage.js';
 import type { MemberState } from './member-states.js';
 import type { CheckSettings } from './members/schedule.js';
 import type { Narrative } from './narrative.js';
-import type { Wait } from './slow-recovery.js';
+import type { TimedWait } from './slow-recovery.js';
 import type { EncounterLog } from './steering/situations.js';
 
 export interface CheckRunOptions {
@@ -78,9 +78,9 @@ export interface CheckedRun {
   readonly violation: Violation | undefined;
   readonly known?: KnownViolation | undefined;
   /** With complete members: how long the checker waited for each part of the recovery. */
-  readonly waits?: readonly Wait[];
+  readonly waits?: readonly TimedWait[];
   /** If the run has passed with a slow recovery (slow-recovery.ts): the longest wait that was too long. */
-  readonly slowWait?: Wait | undefined;
+  readonly slowWait?: TimedWait | undefined;
   /** Whether the run was abandoned, because its variant needs a clock and its level has none. */
   readonly needsClock?: boolean;
   /** The decisions of the variant that the run has called. */

@@ -6,19 +6,28 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { Invariant } from '../../src/checking/index.js';
+import type { Invariant, Violation } from '../../src/checking/index.js';
+import { RECOVERS_IN_TIME } from '../../src/checking/properties.js';
+import { Stream } from '../../src/engine/index.js';
 import { PlugInUse, recognise } from '../../src/host/plug-ins/index.js';
-import { checkSafety, checkSchedule, type Variant, variant } from '../../src/index.js';
+import { type CounterexampleError, checkSafety, checkSchedule, type Variant, variant } from '../../src/index.js';
 import { type ReplayedRun, replaySchedule } from '../../src/search/counterexample.js';
+import { keyEventTexts } from '../../src/search/diagram-folding.js';
+import { drawSchedule } from '../../src/search/members/random-schedule.js';
 import { runSchedule } from '../../src/search/members/run.js';
 import type { Schedule } from '../../src/search/members/schedule.js';
-import { addSlowRecoveries, type SlowRecoveries, slowestWait, TOLERATED_FACTOR } from '../../src/search/slow-recovery.js';
-import type { CheckedRun } from '../../src/search/subject.js';
+import {
+  addSlowRecoveries,
+  type SlowRecoveries,
+  slowestWait,
+  TOLERATED_FACTOR,
+} from '../../src/search/slow-recovery.js';
+import type { CheckedRun, CheckRunOptions } from '../../src/search/subject.js';
 import { emptyFolder, typed } from '../cli/invoke.js';
 import { spawnSync } from '../processes.js';
 
 const readJson = (file: string) => JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'));
-const STORED: { readonly schedule: Schedule; readonly violation: object } = readJson('slow-variant-1.10.0.json');
+const STORED: { readonly schedule: Schedule; readonly violation: Violation } = readJson('slow-variant-1.10.0.json');
 
 /** After the first election, a member campaigns only once it has not heard from a leader for `seconds()`. */
 const waiting = (seconds: () => number): Variant =>
@@ -137,6 +146,57 @@ describe('a cluster with a member that is cut off for good', () => {
   );
 });
 
+describe('with failIfSlow', () => {
+  const strict: Schedule = { ...STORED.schedule, failIfSlow: true };
+  function replayStrictly(seconds: number, options: CheckRunOptions = {}): ReplayedRun {
+    const plugIn = recognise(
+      'test',
+      waiting(() => seconds),
+    );
+    return replaySchedule(strict, { ...options, plugIns: () => new PlugInUse([plugIn]) }, RECOVERS_IN_TIME);
+  }
+
+  test.each([10, 43])('%i s without a leader pass, and the property counts as judged', (seconds) => {
+    expect(replayStrictly(seconds)).toMatchObject({ violation: undefined, unjudged: undefined });
+  });
+
+  test('a slow run that needs no repetition fails when its wait ends, and shows the late election', () => {
+    const { violation, slowWait, trace } = replayStrictly(50);
+    expect(violation?.property).toBe(RECOVERS_IN_TIME);
+    expect(violation!.text).toMatch(/wait (49|50)[.\d]* s .*\(limit: 30 s\)$/);
+    expect(Math.abs(violation!.atUs / 1e6 - 52)).toBeLessThan(3);
+    expect(keyEventTexts(trace)).toContainEqual(expect.stringMatching(/^5\d{4}.* leads term/));
+    expect(slowWait).toBeUndefined();
+  });
+
+  test('a slow run that needs a repetition fails where the first run stopped, and shows the members there', () => {
+    const { violation, memberStates } = replayStrictly(90);
+    expect(violation).toMatchObject({ property: RECOVERS_IN_TIME, atUs: STORED.violation.atUs });
+    expect(violation!.text).toMatch(/wait 89 s .*; at this time, nobody leads/);
+    expect(memberStates).toContainEqual(expect.stringContaining('no campaign'));
+  });
+
+  test.each([50, 90])('shrinking finds the same violation after %i s without a leader', (seconds) => {
+    expect(replayStrictly(seconds, { sought: RECOVERS_IN_TIME }).violation).toEqual(replayStrictly(seconds).violation);
+  });
+
+  test('a stuck cluster has the same violation as without the option', () => {
+    expect(replayStrictly(Number.POSITIVE_INFINITY).violation).toEqual(STORED.violation);
+  });
+
+  test('waiving Recovers In Time turns the violation back into a slow recovery', () => {
+    const run = replayStrictly(90, { waived: [RECOVERS_IN_TIME] });
+    expect(run).toMatchObject({ violation: undefined, slowWait: { limitUs: 30e6 } });
+  });
+
+  test('a search draws the same schedules', () => {
+    for (let seed = 0; seed < 100; seed++) {
+      const drawn = drawSchedule(new Stream(`${seed}`), { failIfSlow: true });
+      expect(drawn).toEqual({ ...drawSchedule(new Stream(`${seed}`), {}), failIfSlow: true });
+    }
+  });
+});
+
 describe('unchanged etcd on long links', () => {
   test('has a slow recovery after a power cut of both followers', () => {
     const { slowWait, coverage } = runSchedule(readJson('found/distant-followers-lose-power.json'));
@@ -185,6 +245,34 @@ describe('the library', () => {
     expect(warnings.map(([text]) => text)).toEqual([expect.stringMatching(/^slow recovery: .* was 89 s/)]);
   });
 
+  test('fails a slow recovery in checkSchedule with failIfSlow, which the counterexample stores', () => {
+    const subject = { variant: waiting(() => 90) };
+    let stored: Schedule | undefined;
+    try {
+      checkSchedule(STORED.schedule, { ...subject, failIfSlow: true });
+    } catch (error) {
+      stored = (error as CounterexampleError).counterexample.schedule as Schedule;
+    }
+    expect(() => checkSchedule(stored!, subject)).toThrow(RECOVERS_IN_TIME);
+    spyOnWarnings();
+    expect(checkSchedule(stored!, { ...subject, failIfSlow: false })).toBeUndefined();
+  });
+
+  test('refuses a failIfSlow that is no boolean or is waived, and warns if only the Raft core runs', async () => {
+    expect(() => checkSchedule(STORED.schedule, { failIfSlow: 'yes' as never })).toThrow('expected true or false');
+    await expect(checkSafety({ failIfSlow: true, waive: ['recovers-in-time'] })).rejects.toThrow('turns it off');
+    const warnings = spyOnWarnings();
+    await checkSafety({ failIfSlow: true, runs: 0, coreRuns: 1 });
+    expect(warnings.map(([text]) => text)).toEqual([expect.stringContaining('failIfSlow has no effect')]);
+  });
+
+  test('throws a shrunk counterexample from checkSafety with failIfSlow', { tags: 'long' }, async () => {
+    const search = checkSafety({ variant: waiting(() => 90), runs: 4, coreRuns: 0, failIfSlow: true });
+    const { counterexample }: CounterexampleError = await search.catch((error) => error);
+    expect(counterexample.violation.property).toBe(RECOVERS_IN_TIME);
+    expect(counterexample.steps.length).toBeLessThanOrEqual(3);
+  });
+
   test('warns of slow recoveries in checkSafety, and reports them only if there are any', {
     tags: 'long',
   }, async () => {
@@ -228,6 +316,52 @@ describe('the command line', { tags: 'long' }, () => {
     expect(SEARCH_NOTE.test(unwrapped(stdout))).toBe(true);
   });
 
+  /** The command that a notice about a slow recovery recommends. */
+  const recommended = (output: string): string => /^ {2}(etcdsim .*--fail-if-slow.*)$/m.exec(output)![1]!;
+
+  test('the command in the notice stores a counterexample, which replays until the variant is fixed', async () => {
+    const folder = folderWithVariant();
+    const options = '--variant ./slow.mjs --set members=3 --waive lease-ends --runs 4 --core-runs 0 --seed 1';
+    const command = recommended((await typed(`etcdsim check ${options} --jobs 1`, folder)).stdout);
+    expect(command).toBe(`etcdsim check --set members=3 ${options.replace(' --set members=3', '')} --fail-if-slow`);
+
+    const failed = await typed(`${command} --jobs 1`, folder);
+    expect(failed.exitCode).toBe(1);
+    expect(failed.stdout).toMatch(/violated: Recovers In Time.*\ndiagram: /s);
+    const replay = /^replay: (.*)$/m.exec(failed.stdout)![1]!;
+    const replayed = await typed(`${replay} --report slow.html`, folder);
+    expect(replayed).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/^the same as recorded$/m) });
+    expect(readFileSync(join(folder, 'slow.html'), 'utf8')).toContain('Recovers In Time is violated');
+
+    const variantFile = join(folder, 'slow.mjs');
+    writeFileSync(variantFile, readFileSync(variantFile, 'utf8').replace('90e6', '1e6'));
+    expect((await typed(`${replay} --fixed`, folder)).exitCode).toBe(0);
+    expect((await typed(`${replay} --fixed --waive recovers-in-time`, folder)).exitCode).toBe(2);
+  });
+
+  test('a pass names the speed of recovery as checked only with --fail-if-slow', async () => {
+    const check = 'etcdsim check --runs 2 --core-runs 0 --seed 1 --jobs 1 --format json';
+    const propertiesOf = async (command: string) => JSON.parse((await typed(command, emptyFolder())).stdout).properties;
+    expect(await propertiesOf(`${check} --fail-if-slow`)).toEqual([...(await propertiesOf(check)), RECOVERS_IN_TIME]);
+  });
+
+  test.each([
+    'check --raft ./etcdsim-raft',
+    'check --without store-term-first',
+    'check --runs 0',
+    'check --balancer round-robin',
+    'check --history stored.json',
+    'check --waive recovers-in-time',
+    'replay stored.json --raft ./etcdsim-raft',
+    'replay core.json',
+  ])('%s refuses --fail-if-slow with a hint', async (command) => {
+    const folder = folderWithVariant();
+    writeFileSync(join(folder, 'core.json'), readFileSync('examples/precautions/store-term-first.json'));
+    const { exitCode, stderr } = await typed(`etcdsim ${command} --fail-if-slow`, folder);
+    expect(exitCode).toBe(2);
+    expect(stderr).toMatch(/^error: --fail-if-slow.*\nhint: remove /s);
+  });
+
   test('check --format json has slowRecoveries only if there are any', async () => {
     const check = 'etcdsim check --runs 8 --core-runs 0 --seed 1 --jobs 1 --format json';
     const resultOf = async (command: string) => JSON.parse((await typed(command, folderWithVariant())).stdout);
@@ -247,6 +381,9 @@ describe('the command line', { tags: 'long' }, () => {
     expect(unwrapped(stderr)).toMatch(SEARCH_NOTE);
     expect(JSON.parse(stdout)).toMatchObject([{ killed: false, slowRecoveries: { longest: { limitUs: 30e6 } } }]);
     expect(SEARCH_NOTE.test(readFileSync(join(folder, 'report.html'), 'utf8'))).toBe(true);
+
+    const strict = await typed(`${recommended(stderr)} --jobs 1 --format json`, folder);
+    expect(JSON.parse(strict.stdout)).toMatchObject([{ killed: true, violated: RECOVERS_IN_TIME }]);
   });
 
   test('replay names the slow recovery of a stored counterexample, also with --fixed', async () => {
@@ -256,6 +393,8 @@ describe('the command line', { tags: 'long' }, () => {
     for (const { stdout, stderr } of [plain, await typed(`${replay} --fixed`, folderWithVariant())]) {
       expect(stdout).toBe('no violation\n');
       expect(unwrapped(stderr)).toContain('the longest wait was 89 s (limit: 30 s)');
+      const strict = await typed(recommended(stderr), folderWithVariant());
+      expect(strict).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('violated: Recovers In Time') });
     }
   });
 });

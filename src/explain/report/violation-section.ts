@@ -36,6 +36,7 @@ const HARMS: Readonly<Record<string, string>> = {
   'Every Client Gets Through': 'The faults are over, but a client is still not served',
   'Every Member Catches Up': 'The faults are over, but a member stays behind',
   'A Leader Stands': 'The faults are over, but the cluster has no stable leader',
+  'Recovers In Time': 'The cluster recovers once the faults are over, but it takes too long',
   'A Leader Stays': 'A healthy cluster loses its leader, and every election interrupts writes',
   'A Busy Transfer Succeeds': 'A leadership transfer fails under load, so planned maintenance interrupts writes',
   'No Disruptive Rejoin': 'A follower that comes back causes a needless election',

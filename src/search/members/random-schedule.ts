@@ -41,6 +41,8 @@ export interface ScheduleConstraints {
   readonly settings?: Partial<CheckSettings>;
   /** The names of the faults to draw from. */
   readonly actions?: readonly string[];
+  /** Whether a slow recovery is a violation. The same schedules are drawn either way. */
+  readonly failIfSlow?: boolean | undefined;
 }
 
 /** Outlasts etcd's timeouts that are counted in seconds: those of a silent peer, a proposal, a read and a forwarded renewal. */
@@ -48,7 +50,7 @@ const LONG_OUTAGE_MS = 8000;
 
 export function drawSchedule(
   draws: Stream,
-  { settings: fixed, actions = CHECKED_FAULTS }: ScheduleConstraints,
+  { settings: fixed, actions = CHECKED_FAULTS, failIfSlow }: ScheduleConstraints,
 ): Schedule {
   const drawActions = (faults: Faults, count: number): string[] => {
     const weighted = weightedActions(faults, actions);
@@ -84,6 +86,7 @@ export function drawSchedule(
     settings,
     runMs,
     connectsDirectly: true,
+    ...(failIfSlow && { failIfSlow }),
     ...(draws.chance(0.1) && { awaitsLeases: true }),
     steps: adaptSteps(steps, settings, runMs),
   };

@@ -12,7 +12,7 @@ import type { MemberId } from '../../model/raft/types.js';
 import type { Cluster } from '../../run/cluster.js';
 import { exitsIfItCampaigns, someoneCanWin } from '../electable.js';
 import type { Narrative } from '../narrative.js';
-import type { Wait } from '../slow-recovery.js';
+import type { TimedWait } from '../slow-recovery.js';
 import type { CheckClients } from './clients.js';
 import type { FaultSteps } from './fault-steps.js';
 import type { HistoryJudge } from './history-judge.js';
@@ -41,7 +41,7 @@ export class Recovery {
   /** Multiplies the limit of every wait. It is 1, except in the repetition of a run that has missed a limit. */
   readonly limitFactor: number;
   /** The waits that have ended in success. */
-  readonly waits: Wait[] = [];
+  readonly waits: TimedWait[] = [];
   private readonly maxEvents: number;
   private readonly parts: RunParts;
   /** True if a user's plug-in defines its own quorums, so that a majority may not be enough. */
@@ -67,7 +67,8 @@ export class Recovery {
 
   /** Records a wait that has just ended in success. */
   recordWait(awaited: string, { sinceUs, limitUs }: { readonly sinceUs: number; readonly limitUs: number }): void {
-    this.waits.push({ awaited, waitedUs: this.parts.cluster.simulator.nowUs - sinceUs, limitUs });
+    const endUs = this.parts.cluster.simulator.nowUs;
+    this.waits.push({ awaited, waitedUs: endUs - sinceUs, limitUs, endUs });
   }
 
   /** Simulates until `done` holds, or the limit has passed. @returns whether `done` holds */

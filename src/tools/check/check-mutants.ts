@@ -24,12 +24,15 @@ import {
   printingIfUnsaved,
   writeCounterexample,
 } from './counterexample-files.js';
+import { failIfSlowCommand } from './fail-if-slow.js';
 import { mutantReport, violationReport } from './report.js';
 import { type SearchSpace, searchSpace } from './search-space.js';
 
 /** The result of the search for one mutant. */
 interface MutantResult {
   readonly verdict: MutantVerdict;
+  /** The notice about slow recoveries; empty if there were none. */
+  readonly slowNotes: readonly string[];
   /** Undefined if the search found nothing. */
   readonly stored: (Shrunk & { readonly paths: CounterexamplePaths }) | undefined;
 }
@@ -60,7 +63,7 @@ export async function checkMutants(session: Session, which: string, options: Clu
       name: verdict.name,
       counterexample: stored?.counterexample,
     }));
-    const notes = results.flatMap(({ verdict }) => slowNotes(verdict));
+    const notes = results.flatMap(({ slowNotes }) => slowNotes);
     const writing = report.write(
       only === undefined ? mutantReport(found, notes) : violationReport(only.counterexample, only.replayed),
     );
@@ -112,7 +115,9 @@ async function* searchEach(
     const verdict = verdictOf(mutant, explored, (Date.now() - startedMs) / 1000);
     const finding = found && `${found.violation.property} in run ${runs} of the ${LEVEL_NAMES[found.level]}`;
     if (chosen.length > 1) printStderr(`${name}: ${finding ?? 'nothing found'}`);
-    for (const note of slowNotes(verdict)) printStderr(note);
+    const [notice, ...hints] = slowText(explored, failIfSlowCommand(options, { seed, mutant: name }));
+    const slowNotes = notice === undefined ? [] : [`${name}: ${notice}`, ...hints];
+    for (const note of slowNotes) printStderr(note);
 
     const stored = shrunk && {
       ...shrunk,
@@ -121,13 +126,9 @@ async function* searchEach(
         shrunk.counterexample,
       ),
     };
-    yield { verdict, stored };
+    yield { verdict, slowNotes, stored };
     if (signal.aborted) return;
   }
-}
-
-function slowNotes(verdict: MutantVerdict): string[] {
-  return slowText(verdict).map((text) => `${verdict.name}: ${text}`);
 }
 
 function verdictOf(

@@ -5,9 +5,9 @@
  * A *variant* is a user's plug-in that changes Raft's or etcd's behaviour.
  */
 
-import { count, isObject, list, text } from '../../checking/history/shape.js';
+import { count, flag, isObject, list, text } from '../../checking/history/shape.js';
 import { type Invariant, ViolationError, violationText } from '../../checking/index.js';
-import { isCheckedAt } from '../../checking/properties.js';
+import { isCheckedAt, RECOVERS_IN_TIME } from '../../checking/properties.js';
 import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library-arguments.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
@@ -27,6 +27,7 @@ import type { CheckSettings } from '../../search/members/schedule.js';
 import { counterexampleOf } from '../../search/search.js';
 import { type SlowRecoveries, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
+import { CORE_IS_NEVER_SLOW } from './fail-if-slow.js';
 import {
   balancerShape,
   chosenFaults,
@@ -46,9 +47,19 @@ export interface SafetySubject {
   readonly invariants?: readonly Invariant[];
   /** Built-in properties that are not checked, such as `['read-quorum']`. */
   readonly waive?: readonly string[];
+  /** Whether a slow recovery of complete members violates Recovers In Time. Default: false, or what a stored schedule says. */
+  readonly failIfSlow?: boolean;
 }
 
-const SUBJECT_OPTIONS = { variant: true, variantOptions: true, invariants: true, waive: true } as const;
+const SUBJECT_OPTIONS = {
+  variant: true,
+  variantOptions: true,
+  invariants: true,
+  waive: true,
+  failIfSlow: true,
+} as const;
+
+const SLOW_HINT = 'to get a counterexample, pass failIfSlow: true';
 
 export interface SafetyOptions extends SafetySubject, FaultChoice {
   /** Default: 1. */
@@ -82,7 +93,8 @@ export class CounterexampleError extends ViolationError {
 }
 
 /**
- * Searches for a violation as `etcdsim check` does, in the calling thread. A slow recovery causes a process warning.
+ * Searches for a violation as `etcdsim check` does, in the calling thread. A slow recovery causes a process warning,
+ * unless `failIfSlow` makes it a violation.
  *
  * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options, and if nothing ran or an invariant never did
  */
@@ -108,8 +120,9 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   const given = { ...options.settings, ...(variantSetting && { variant: undefined }) };
   const reader = { functionName: 'checkSafety', level: 'members' } as const;
   const { settings, problems } = readSettings(reader, { given, ifInvalid: 'refused' });
-  const constraints = { settings: { ...settings, ...variantSetting }, ...(actions && { actions }) };
   const { core, members: runs } = budgetOf(options);
+  const failIfSlow = failIfSlowOf(options, { functionName: 'checkSafety', isCoreOnly: runs === 0 });
+  const constraints = { settings: { ...settings, ...variantSetting }, ...(actions && { actions }), failIfSlow };
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
   if (problems.length > 0) throw new TypeError(problems.join('\n'));
 
@@ -135,14 +148,14 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   const { neverJudged } = claimsOf(explored, described, waived);
   const { levels, slowRecoveries } = explored;
   // Most tests only await the search, and never read its report.
-  if (slowRecoveries !== undefined) warnOnce(slowSearchText(slowRecoveries));
+  if (slowRecoveries !== undefined) warnOnce(`${slowSearchText(slowRecoveries)}; ${SLOW_HINT}`);
   const leftOut = omissions(explored, constraints, described);
   return { levels, neverJudged, waived, leftOut, ...(slowRecoveries && { slowRecoveries }) };
 }
 
 /**
- * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`. A slow recovery causes a process warning.
- * The function returns nothing, since fast-check takes a returned object for a failure.
+ * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`. A slow recovery causes a process warning,
+ * unless `failIfSlow` makes it a violation. The function returns nothing, since fast-check takes a returned object for a failure.
  *
  * @throws CounterexampleError; PlugInError; TypeError if it gets no schedule, or if the schedule's level cannot run the variant
  */
@@ -166,12 +179,17 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
     );
   const [problem] = balancerShape(knownSettings(settings, { functionName: 'checkSchedule', level }), 'settings');
   if (problem !== undefined) throw new TypeError(problem);
-  const withVariant = { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule;
+  const failIfSlow = failIfSlowOf(subject, { functionName: 'checkSchedule', isCoreOnly: isCore(schedule) });
+  const withVariant = {
+    ...schedule,
+    ...(failIfSlow !== undefined && { failIfSlow }),
+    settings: { ...settings, ...variantSetting },
+  } as AnySchedule;
   const { violation, needsClock, slowWait } = runAtItsLevel(withVariant, { plugIns, waived });
   const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
   if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
   if (violation === undefined) {
-    if (slowWait !== undefined) warnOnce(slowRunText(slowWait));
+    if (slowWait !== undefined) warnOnce(`${slowRunText(slowWait)}; ${SLOW_HINT}`);
     return;
   }
 
@@ -186,6 +204,25 @@ function waivedBy({ waive = [] }: SafetySubject): string[] {
   const [problem] = list(text)(waive, 'waive');
   if (problem !== undefined) throw new TypeError(problem);
   return waivedProperties(waive, (what, hint) => new TypeError(`waive${what}${hint ? `\nhint: ${hint}` : ''}`));
+}
+
+/**
+ * The option `failIfSlow`; undefined if it is not given, or does not apply. A test may use the same options for both levels, so the
+ * Raft core causes only a warning.
+ *
+ * @throws TypeError if the option is not a boolean, or if `waive` contradicts it
+ */
+function failIfSlowOf(
+  subject: SafetySubject,
+  { functionName, isCoreOnly }: { readonly functionName: string; readonly isCoreOnly: boolean },
+): boolean | undefined {
+  const { failIfSlow } = subject;
+  const [problem] = flag(failIfSlow ?? false, 'failIfSlow');
+  if (problem !== undefined) throw new TypeError(problem);
+  if (failIfSlow && waivedBy(subject).includes(RECOVERS_IN_TIME))
+    throw new TypeError(`failIfSlow cannot be combined with waiving ${RECOVERS_IN_TIME}, which turns it off again`);
+  if (failIfSlow && isCoreOnly) warnOnce(`${functionName}: failIfSlow has no effect, since ${CORE_IS_NEVER_SLOW}`);
+  return isCoreOnly ? undefined : (failIfSlow ?? undefined);
 }
 
 /**

@@ -33,6 +33,10 @@ export const replayCommand = () =>
       'does not check this property; use it if the original search waived the property too; can be repeated (example: --waive election-quorum)',
       (name, earlier: string[] | undefined) => [...(earlier ?? []), name],
     )
+    .option(
+      '--fail-if-slow',
+      'treats a slow recovery as a violation; a counterexample of "check --fail-if-slow" does not need this option',
+    )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(

@@ -59,8 +59,9 @@ export async function printingIfUnsaved<Result>(
   }
 }
 
-/** The plug-ins that the stored file does not name, so that the command to replay it has to. */
-interface NamedPlugIns {
+/** What the stored file does not say, so that the command to replay it has to. */
+interface ReplayOptions extends LibraryOptions {
+  readonly failIfSlow?: boolean | undefined;
   readonly variantFile?: string | undefined;
   readonly invariants?: readonly string[];
 }
@@ -69,7 +70,7 @@ interface NamedPlugIns {
 export function counterexampleText(
   counterexample: Counterexample,
   { path, diagram }: CounterexamplePaths,
-  { raft, safetyOnly, waived = [], variantFile, invariants = [] }: LibraryOptions & NamedPlugIns = {},
+  options: ReplayOptions = {},
 ): string {
   const lines = counterexampleLines(counterexample);
   if (counterexample.violation.property === SAME_AS_LIBRARY) {
@@ -79,11 +80,19 @@ export function counterexampleText(
     );
   }
   if (diagram !== undefined) lines.push(`diagram: ${diagram}`);
+  return `${lines.join('\n')}\nreplay: ${replayCommandText(path, options)}\n`;
+}
+
+export function replayCommandText(
+  path: string,
+  { raft, safetyOnly, waived = [], variantFile, invariants = [], failIfSlow }: ReplayOptions,
+): string {
   const words = [path];
   if (variantFile !== undefined) words.push('--variant', variantFile);
   for (const file of invariants) words.push('--invariant', file);
   if (raft !== undefined) words.push('--raft', raft);
   if (safetyOnly) words.push('--safety-only');
   for (const property of waived) words.push('--waive', property);
-  return `${lines.join('\n')}\nreplay: etcdsim replay ${words.map(shellWord).join(' ')}\n`;
+  if (failIfSlow) words.push('--fail-if-slow');
+  return `etcdsim replay ${words.map(shellWord).join(' ')}`;
 }

@@ -45,7 +45,7 @@ export function noViolationReport({ explored, properties, notes }: Pass, subject
         reason: searched === '' ? '' : `The search covered ${searched}.`,
         table: { head, rows: rows.map((cells) => ({ cells })) },
         notes: [
-          ...notes.map((note) => `${capital(note)}.`),
+          ...notes.map((note) => withFullStop(capital(note))),
           ...Object.entries(properties).map(([about, names]) => `Checked, ${about}: ${names.join(', ')}.`),
         ],
       },
@@ -78,9 +78,14 @@ export function mutantReport(
         answer,
         reason: '',
         table: { head: ['bug', 'violates'], rows },
-        notes: notes.map((note) => `${note}.`),
+        notes: notes.map(withFullStop),
       },
     ],
     content,
   };
+}
+
+/** A command gets no full stop, since the reader would copy it too. Neither does the line that introduces the command. */
+function withFullStop(note: string): string {
+  return note.endsWith(':') || note.startsWith('  etcdsim ') ? note : `${note}.`;
 }
