@@ -19,6 +19,8 @@ export interface ReportSection extends Headline {
   readonly question: readonly QuestionPart[];
   /** Which fault caused the result, as shown by rerunning the scenario with subsets of its faults. */
   readonly cause?: string | undefined;
+  /** Lines that support the answer, such as the requests that contradict each other. They are listed below it. */
+  readonly evidence?: readonly string[];
   readonly figure?: Figure | undefined;
   readonly table?: SectionTable | undefined;
   /** A wide picture below everything else, as the markup of an SVG element. */
@@ -104,6 +106,7 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
     ...(cause === undefined
       ? []
       : [`<p class="answer"><span>${escapeXml(unbroken(cause)).replaceAll('\n', '<br>')}</span></p>`]),
+    ...(section.evidence?.length ? [evidenceHtml(section.evidence)] : []),
     '<div class="beside">',
     ...(figure === undefined ? [] : [figureHtml(figure)]),
     `<section class="card">${cardParts.join('\n')}</section>`,
@@ -112,6 +115,10 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
   ].join('\n');
   if (section.isFolded) return `<details><summary>${words.join('')}</summary>\n${body}\n</details>`;
   return `<${heading}>${words.join('')}</${heading}>\n${body}`;
+}
+
+function evidenceHtml(lines: readonly string[]): string {
+  return `<ul class="evidence">${lines.map((line) => `<li>${escapeXml(line)}</li>`).join('\n')}</ul>`;
 }
 
 /** Renders the figure at normal width and at phone width. Without CSS, only the normal one is visible. */

@@ -4,6 +4,7 @@
  */
 
 import { invariants } from '../../checking/invariants/index.js';
+import { violationParts } from '../../checking/violation-lines.js';
 import { type Counterexample, departuresOf, describeCluster } from '../../search/counterexample.js';
 import { isCore } from '../../search/levels.js';
 import { MEMBER_STATES_HEADING } from '../../search/member-states.js';
@@ -53,6 +54,10 @@ export function violationSection(counterexample: Counterexample): ReportSection 
   const changes = [...(mutant === undefined ? [] : [`the seeded bug "${mutant}"`]), ...departuresOf(schedule)];
   const seeded = changes.length === 0 ? '' : `, with ${changes.join(', ')},`;
   const steps = stepTexts(counterexample);
+
+  // If the violation quotes calls, each gets a line. The diagnoses refer to those calls, so they then follow in the same list.
+  const { reason, calls, remarks } = violationParts(violation.text);
+  const evidence = calls.length === 0 ? [] : [...calls, ...remarks, ...diagnoses];
   return {
     question: [
       `A cluster of ${members}${seeded} went through ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}.`,
@@ -60,13 +65,14 @@ export function violationSection(counterexample: Counterexample): ReportSection 
     answer: `${violation.property} is violated.`,
     reason: [
       harm ?? '',
-      harm === undefined ? capital(violation.text) : `In detail: ${violation.text}`,
-      ...diagnoses,
+      harm === undefined ? capital(reason) : `In detail: ${reason}`,
+      ...(calls.length === 0 ? diagnoses : []),
       meaning === undefined ? '' : `The property requires that ${meaning}`,
     ]
       .filter((text) => text !== '')
       .map(asSentence)
       .join(' '),
+    evidence,
     table: {
       head: [
         { text: 'when', look: 'text' },

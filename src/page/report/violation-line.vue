@@ -26,6 +26,9 @@ watch(session.run, seekViolation, { immediate: true, flush: 'post' });
     <p class="answer">
       <strong>{{ section.answer }}</strong> <span>{{ section.reason }}</span>
     </p>
+    <ul v-if="section.evidence?.length" class="evidence">
+      <li v-for="(line, i) in section.evidence" :key="i">{{ line }}</li>
+    </ul>
     <p><small>{{ describeCluster(counterexample.schedule) }}</small></p>
     <button class="plain" type="button" @click="seekViolation">Show the violation</button>
     <details>
@@ -54,11 +57,11 @@ summary {
   color: var(--soft);
   cursor: pointer;
 }
-ul {
+details ul {
   columns: 24em;
 }
 ol,
-ul {
+details ul {
   list-style: none;
   padding: 8px 0 0;
 }

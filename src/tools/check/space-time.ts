@@ -6,6 +6,7 @@
  * pixels.
  */
 
+import { violationLines } from '../../checking/violation-lines.js';
 import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/colors.js';
 import { escapeXml, textWidth, wrapText } from '../../report/figure-frame.js';
 import { overviewOf, withoutIdleStretches } from '../../search/diagram-folding.js';
@@ -63,7 +64,7 @@ export function spaceTimeSvg(run: ReplayedRun): string {
   // The heading.
   if (violation !== undefined) {
     write(`violated: ${violation.property} at ${timeText(violation)}`, TROUBLE, { size: 15, bold: true });
-    write(violation.text, TROUBLE, { size: 13 });
+    for (const line of violationLines(violation.text)) write(line.trim(), TROUBLE, { size: 13 });
   }
   for (const diagnosis of diagnoses) write(diagnosis, INK, { size: 13, bold: true });
   write(cluster, INK, { size: 13 });
