@@ -29,14 +29,22 @@ export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly L
   return [...confirmed, ...all.filter((member) => !confirmed.includes(member)).slice(knownIds.size - confirmed.length)];
 }
 
-/** The members in each `--initial-cluster`, with the ids that they have if they founded the cluster. */
+/** An entry of `--initial-cluster` that names a member. Its URL may have a variable whose value no source gives. */
+const ENTRY = /^\s*([^=\s$]+)=(\w+:\/\/\S+|\$\S+)\s*$/;
+
+const hasVariable = (text: string): boolean => text.includes('$');
+
+/**
+ * The members in each `--initial-cluster`, with the ids that they have if they founded the cluster. A member whose URL has a
+ * variable gets an id that no other input confirms.
+ */
 export function initialClusters(parsedInputs: readonly ParsedInput[]): readonly (readonly ListedMember[])[] {
   const all = setupsOf(inputsOfKind(parsedInputs, 'settings')).map(({ flags }): ListedMember[] => {
     const { value = '', source = '' } = flags.get('initial-cluster') ?? {};
     const token = flags.get('initial-cluster-token')?.value || 'etcd-cluster';
     const urls = new Map<string, string[]>();
-    for (const pair of value.split(',')) {
-      const [, name, url] = /^\s*([^=\s$]+)=(\w+:\/\/[^\s$]+)\s*$/.exec(pair) ?? [];
+    for (const entry of value.split(',')) {
+      const [, name, url] = ENTRY.exec(entry) ?? [];
       if (name !== undefined && url !== undefined) urls.set(name, [...(urls.get(name) ?? []), url]);
     }
     return [...urls].map(([name, peerUrls]) => ({
@@ -45,11 +53,22 @@ export function initialClusters(parsedInputs: readonly ParsedInput[]): readonly 
       memberId: idOf(peerUrls, token),
       name,
       endpoints: [],
-      peerUrls,
+      peerUrls: peerUrls.filter((url) => !hasVariable(url)),
       isLearner: false,
     }));
   });
   return all.filter(({ length }) => length > 0);
+}
+
+/** A warning for each `--initial-cluster` in which a variable hides members, unless another source shows all members. */
+export function hiddenMemberWarnings(parsedInputs: readonly ParsedInput[]): readonly string[] {
+  if (countBasis(parsedInputs).basis !== 'assumed') return [];
+  return setupsOf(inputsOfKind(parsedInputs, 'settings')).flatMap(({ flags }) => {
+    const { value = '', source = '' } = flags.get('initial-cluster') ?? {};
+    const hidden = value.split(',').filter((entry) => hasVariable(entry) && !ENTRY.test(entry));
+    if (hidden.length === 0) return [];
+    return `${source}: members may be missing, since --initial-cluster has an unknown variable in ${hidden.join(',')}; add \`etcdctl member list -w json\``;
+  });
 }
 
 /** Source: etcd, server/etcdserver/api/membership/member.go: computeMemberID. */
