@@ -21,6 +21,7 @@ const INCIDENTS = {
   'full-quota': "etcd's default quota",
   'too-many-clients': 'a tenth of the clients',
   'large-lists': 'pages of 500 objects',
+  'expiring-leases': 'a tenth of the leases',
 };
 
 /** The metrics of each cell of an incident's sweep, in its order. */

@@ -11,6 +11,7 @@ import { CPU_COSTS } from '../../scenario/cluster.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readExposition } from './exposition.js';
 import { FSYNC } from './facts/disk.js';
+import { isNearSaturation } from './facts/leases.js';
 import type { CpuUse } from './facts/machine.js';
 import { type ImportedCluster, type ImportOptions, importCluster } from './imported.js';
 import type { ParsedInput } from './parsed-input.js';
@@ -38,6 +39,8 @@ export async function importOnBusyCores(
   const { members, sharesCores } = cluster;
   const seconds = members.map((member) => member.seconds);
   if (seconds.includes(undefined) || members.some(({ gained }) => !gained.has(CPU_TIME))) return cluster;
+  // Near saturation, the twin has much longer queues than the cluster, so its CPU time says nothing about the real cores.
+  if (isNearSaturation(members)) return cluster;
   const totalPerSec = (name: string) => sum(members, ({ gained }, i) => (gained.value(name) ?? 0) / seconds[i]!);
   const real: CpuStats = {
     cpu: totalPerSec(CPU_TIME),

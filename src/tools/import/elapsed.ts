@@ -7,6 +7,7 @@
 
 import { median } from '../../run/statistics/statistics.js';
 import { spanText } from '../../words/duration.js';
+import { endingLeasesAt } from './facts/leases.js';
 import { OBSERVE_SEC, PROBE } from './facts/probes.js';
 import type { MemberScrape } from './parsed-input.js';
 import type { Samples } from './samples.js';
@@ -62,7 +63,7 @@ export function elapsedBetween(members: readonly Untimed[], givenSec?: number): 
     return { seconds: byGcSec, warning: isDoubtful ? warning : undefined };
   }
   if (hasUsableFileTimes) return { seconds: savedSec, warning: undefined };
-  const roughSec = medianOf(members, ({ gained }) => byCommits(gained)) ?? byGcSec;
+  const roughSec = medianOf(members, byCommits) ?? byGcSec;
   if (roughSec === undefined || isPossible(roughSec)) return { seconds: roughSec, warning: undefined };
   const seconds = Math.min(Math.max(roughSec, limits.minSec), limits.maxSec);
   return {
@@ -158,7 +159,7 @@ const MIN_COMMITS = 50;
  * the duration of the commits give the elapsed time. With few writes, some intervals have no commit; their share follows from
  * the number of writes, which are assumed to be a Poisson process.
  */
-function byCommits(gained: Samples): number | undefined {
+function byCommits({ now, gained }: Gained): number | undefined {
   const commits = gained.value(`${COMMITS}_count`) ?? 0;
   const committingSec = gained.value(`${COMMITS}_sum`) ?? 0;
   const writes = gained.value('etcd_server_proposals_applied_total') ?? 0;
@@ -169,7 +170,8 @@ function byCommits(gained: Samples): number | undefined {
     const perInterval = (writes * BATCH_INTERVAL_SEC) / seconds;
     seconds = committingSec + (BATCH_INTERVAL_SEC * commits) / (1 - Math.exp(-perInterval));
   }
-  return seconds;
+  // A commit after a lease has ended does not wait for the interval.
+  return endingLeasesAt({ now, gained, seconds })?.outnumberRegularCommits ? undefined : seconds;
 }
 
 /** How long a process had been running when it wrote its scrape. */

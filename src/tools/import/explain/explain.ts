@@ -9,7 +9,7 @@ import { countedInDigits, percentText } from '../../../words/number.js';
 import type { MeasuredMember } from '../members.js';
 import { type CauseEstimate, FAILED_MS, NOTICED_MS } from './causes/cause.js';
 import { DIRECT_CAUSES, RESIDUAL_CAUSES } from './causes/index.js';
-import { type ClusterIndicators, indicatorsOf, type MemberIndicators, sumOf } from './indicators.js';
+import { type ClusterIndicators, indicatorsOf, type MemberIndicators, pendingWaitMs, sumOf } from './indicators.js';
 
 interface NamedFinding extends CauseEstimate {
   /** The cause's name. */
@@ -24,7 +24,7 @@ export type MetricsDiagnosis =
   | { readonly kind: 'unknown'; readonly indicators: ClusterIndicators; readonly waitMs: number }
   /** The average request is fast, but something was not as it should be. */
   | { readonly kind: 'unsettled'; readonly indicators: ClusterIndicators; readonly signs: readonly Sign[] }
-  /** The causes that users would notice, the worst first. */
+  /** The causes that users would notice, the worst first. A root cause comes before the cause that it makes worse. */
   | {
       readonly kind: 'found';
       readonly indicators: ClusterIndicators;
@@ -49,17 +49,29 @@ export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
   const explainedMs = sum(direct, ({ waitMs }) => waitMs);
   const observedMs = observedWaitMs(indicators, explainedMs);
   const unexplainedMs = observedMs > MAX_UNDERESTIMATE * explainedMs ? observedMs - explainedMs : 0;
-  const [first, ...others] = [...direct, ...findingsOf(RESIDUAL_CAUSES, unexplainedMs)].sort(
-    (a, b) => b.waitMs - a.waitMs,
-  );
+  const ranked = [...direct, ...findingsOf(RESIDUAL_CAUSES, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
+  const [first, ...others] = withRootCauses(ranked, indicators);
   if (first !== undefined) return { kind: 'found', indicators, findings: [first, ...others] };
   if (unexplainedMs >= NOTICED_MS) return { kind: 'unknown', indicators, waitMs: unexplainedMs };
   const signs = signsIn(indicators);
   return signs.length === 0 ? { kind: 'healthy', indicators } : { kind: 'unsettled', indicators, signs };
 }
 
-/** Minimum number of pending writes for an estimate. */
-const MIN_PENDING = 5;
+/** Puts the root cause of each finding before that finding, unless it already ranks higher. */
+function withRootCauses(ranked: readonly NamedFinding[], cluster: ClusterIndicators): NamedFinding[] {
+  const ordered: NamedFinding[] = [];
+  const add = (finding: NamedFinding): void => {
+    // Several causes share a name, since one scenario reproduces them all.
+    if (!ordered.some(({ name, what }) => name === finding.name && what === finding.what)) ordered.push(finding);
+  };
+  for (const finding of ranked) {
+    const { rootCause } = finding;
+    const root = rootCause?.find(cluster, 0);
+    if (rootCause && root) add({ name: rootCause.name, ...root });
+    add(finding);
+  }
+  return ordered;
+}
 
 /** The assumed latency of a request that etcd counts as slow. The threshold is 100 ms, but most take several times as long. */
 const SLOW_MS = 500;
@@ -68,15 +80,12 @@ const SLOW_MS = 500;
 const EXPLAINS_SLOW_MS = 50;
 
 /** Estimates the mean latency, whatever its cause, from the pending writes or from the share of slow requests. */
-function observedWaitMs({ members, seconds }: ClusterIndicators, explainedMs: number): number {
-  const pending = sumOf(members, (member) => member.pending);
-  const writesPerMs = Math.max(...members.map(({ writes }) => writes)) / seconds / 1000;
-  // Little's law: requests in flight = arrival rate x latency.
-  const writeMs = pending < MIN_PENDING || writesPerMs === 0 ? 0 : pending / writesPerMs;
+function observedWaitMs(cluster: ClusterIndicators, explainedMs: number): number {
+  const { members } = cluster;
   const slow = sumOf(members, ({ slowRequests }) => slowRequests);
   const all = sumOf(members, ({ requests }) => requests);
   const slowMs = all === 0 || explainedMs > EXPLAINS_SLOW_MS ? 0 : (slow / all) * SLOW_MS;
-  return Math.min(Math.max(writeMs, slowMs), FAILED_MS);
+  return Math.min(Math.max(pendingWaitMs(cluster), slowMs), FAILED_MS);
 }
 
 /** Something that a healthy cluster does not show, although the average request is fast. */

@@ -10,7 +10,7 @@ import type { ClusterIndicators } from './indicators.js';
 const MAX_FURTHER_CAUSES = 3;
 
 /**
- * The diagnosis from metrics, in at most a dozen lines.
+ * The diagnosis from metrics, in about a dozen lines.
  *
  * @param others the diagnosis from logs and statuses, which can veto "nothing is wrong" and the advice
  */
@@ -44,14 +44,20 @@ export function explanationText(
       ].join('\n');
     case 'found': {
       const [first, ...more] = explanation.findings;
+      const givesAdvice = !others?.findings.some(({ endangersData }) => endangersData);
+      // Curing a root cause may not be enough, so a cause that follows its root cause keeps its strongest evidence and its remedy.
+      const further = more.slice(0, MAX_FURTHER_CAUSES).flatMap(({ what, evidence, helps, rootCause }) => {
+        const details = rootCause === undefined ? [] : [...evidence.slice(0, 1), ...(givesAdvice ? [helps] : [])];
+        return [`Also: ${what}`, ...details.map((each) => `  - ${each}`)];
+      });
       return [
         `${opening}, this is the most likely cause of trouble:`,
         '',
         first.what,
         ...first.evidence.map((each) => `  - ${each}`),
         '',
-        ...(others?.findings.some(({ endangersData }) => endangersData) ? [] : [`What helps: ${first.helps}`]),
-        ...more.slice(0, MAX_FURTHER_CAUSES).map(({ what }) => `Also: ${what}`),
+        ...(givesAdvice ? [`What helps: ${first.helps}`] : []),
+        ...further,
         `To see it happen: etcdsim run incidents/${first.name}`,
         '',
       ].join('\n');

@@ -4,6 +4,7 @@ import { histogramQuantile } from '../../../model/metrics/histogram-quantile.js'
 import { readExposition } from '../exposition.js';
 import { SIZE } from '../facts/database.js';
 import { FSYNC } from '../facts/disk.js';
+import { isNearSaturation } from '../facts/leases.js';
 import type { ImportedCluster } from '../imported.js';
 import type { Labels, Samples } from '../samples.js';
 import type { TwinResult } from './twin.js';
@@ -122,7 +123,8 @@ export function compareWithTwin(
   );
   return TWIN_METRICS.map(({ name, role, unit, margin, dependsOnDisk = false, of }) => ({
     name,
-    role,
+    // Nothing is fitted to a cluster near saturation.
+    role: role === 'fitted' && isNearSaturation(members) ? 'internal' : role,
     unit,
     values: members.map((member): ComparedValue => {
       const [own, twin] = [of(member), of(twins.get(member.name)!)];

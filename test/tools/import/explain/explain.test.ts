@@ -26,6 +26,7 @@ const INCIDENTS: readonly (readonly [name: string, settings: Readonly<Record<str
   ['full-quota', { 'workload.rate': '80/s' }],
   ['far-member', { 'network.links[0].delay': '30ms', 'network.links[1].delay': '30ms' }],
   ['hanging-member', { 'workload.rate': '60/s' }],
+  ['expiring-leases', { 'workload.streams.leases.rate': '120/s' }],
   ['restless-leader', { 'faults[0].every': '4s', 'stop.after': '20s' }],
 ];
 

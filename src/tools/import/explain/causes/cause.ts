@@ -6,6 +6,8 @@ export interface CauseEstimate {
   readonly waitMs: number;
   /** Whether it is reported even if it barely affects the mean latency. */
   readonly isSerious?: boolean;
+  /** A cause that makes this one worse. It is named before this one, however little latency it adds by itself. */
+  readonly rootCause?: CandidateCause | undefined;
   /** What is wrong, in one or two sentences. */
   readonly what: string;
   /** The metrics that are evidence for it, the strongest first. */

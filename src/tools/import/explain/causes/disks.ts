@@ -6,7 +6,7 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { countedInDigits } from '../../../../words/number.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
-import type { CandidateCause, CauseEstimate } from './cause.js';
+import { type CandidateCause, type CauseEstimate, NOTICED_MS } from './cause.js';
 import { standstillOf } from './standstill.js';
 
 /** If requests wait this many times longer than a usual fsync takes, a few very slow ones are the reason. */
@@ -114,3 +114,10 @@ export const noisyNeighbour: CandidateCause = {
     };
   },
 };
+
+/** The cause that describes the cluster's slowest disk; undefined if that disk is good enough for etcd. */
+export function slowDiskCause(cluster: ClusterIndicators): CandidateCause | undefined {
+  const disk = slowestDisk(cluster);
+  if (disk === undefined || (disk.member.fsync.medianMs <= GOOD_MS && disk.waitMs < NOTICED_MS)) return undefined;
+  return [slowLeaderDisk, slowFollowerDisk, noisyNeighbour].find((cause) => cause.find(cluster, 0) !== undefined);
+}

@@ -5,6 +5,7 @@ import { noisyNeighbour, slowFollowerDisk, slowLeaderDisk } from './disks.js';
 import { distantMembers } from './distance.js';
 import { lostContact, restlessLeader, shortElectionTimeout } from './elections.js';
 import { farMember } from './far-member.js';
+import { expiringLeases } from './leases.js';
 import { lossyNetwork } from './lossy-network.js';
 import { hangingMember } from './standstill.js';
 import { tooManyClients } from './too-many-clients.js';
@@ -15,6 +16,7 @@ export const DIRECT_CAUSES: readonly CandidateCause[] = [
   tooManyClients,
   defragmentation,
   compaction,
+  expiringLeases,
   slowLeaderDisk,
   slowFollowerDisk,
   noisyNeighbour,

@@ -38,6 +38,8 @@ function idleMember({ members }: ClusterIndicators): Standstill | undefined {
   const working = members
     // A member that is defragmented stalls, too.
     .filter(({ defragmentation }) => defragmentation.count === 0)
+    // Commits after revocations are not 100 ms apart, so their number says nothing about the time at work.
+    .filter(({ endingLeases }) => !endingLeases?.outnumberRegularCommits)
     .map((member) => ({ member, share: Math.max(member.activity, fsyncShare(member)) }))
     .sort((a, b) => a.share - b.share);
   const [idlest, secondIdlest] = working;
