@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { mutants } from '../../dist/checking/mutants/index.js';
+import { KNOWN_LOSSES } from '../mutation/known-losses.mjs';
 import { markdownTable, versionOf } from './results.mjs';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
@@ -12,10 +13,10 @@ export function checkPowerTable() {
   const mutations = read('results/check-power/mutations.jsonl').trim().split('\n').map(JSON.parse);
   const outcomes = [
     ...seeded.map(({ seed, run }) => [`built-in mutants, seed ${seed}`, run === undefined ? 'missed' : 'found']),
-    // A survivor without a label counts as missed.
+    // A change that today's search no longer finds is a survivor too. A survivor without a label counts as missed.
     ...mutations.map(({ id, half, result }) => [
       `mechanical, ${half} half`,
-      result === 'survived' ? (labels[id]?.split(':')[0] ?? 'missed') : result,
+      result === 'survived' || id in KNOWN_LOSSES ? (labels[id]?.split(':')[0] ?? 'missed') : result,
     ]),
   ];
   const rows = [...new Set(outcomes.map(([name]) => name))].map((name) => {
@@ -36,15 +37,8 @@ ${measuredWith(versionOf('seeded-bugs'), JSON.parse(read('results/check-power/ma
 
 /** Says which versions the table stands for. `repeated` is a later check of only the found changes. */
 export function measuredWith(mutantsVersion, { version, repeated }) {
-  const measured =
-    mutantsVersion === version
-      ? `All rows were measured with etcdsim ${version}.`
-      : `The built-in mutants were measured with etcdsim ${mutantsVersion}. The rows of the mechanical changes are from their last full measurement, with ${version}.`;
-  if (repeated === undefined) return measured;
-  const gone =
-    repeated.gone === 0
-      ? ''
-      : ` Another ${repeated.gone} can no longer be made, since their source lines have changed.`;
-  const lost = (repeated.lost ?? []).map((reason) => ` One was lost: ${reason}.`).join('');
-  return `${measured}\nWith ${repeated.version}, only the found changes were repeated, and ${repeated.found} were found again.${lost}${gone}`;
+  if (mutantsVersion === version && repeated === undefined) return `All rows were measured with etcdsim ${version}.`;
+  const again = repeated === undefined ? '' : `, and the found ones again with ${repeated.version}`;
+  const gone = repeated?.gone ? `, except ${repeated.gone} whose source lines have changed` : '';
+  return `The built-in mutants were measured with etcdsim ${mutantsVersion}. All mechanical changes were measured with ${version}${again}${gone}.`;
 }

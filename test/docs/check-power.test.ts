@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { measuredWith } from '../../scripts/docs/check-power.mjs';
+import { checkPowerTable, measuredWith } from '../../scripts/docs/check-power.mjs';
 // @ts-expect-error: a script without types
 import { repeatFound } from '../../scripts/mutation/repeat-found.mjs';
 
@@ -37,11 +38,18 @@ test.each([
 });
 
 test('the table keeps the version of its last full measurement, and says what a later version has repeated', () => {
-  const repeated = { version: '2.1.0', found: 94, gone: 2 };
-  expect(measuredWith('2.1.0', { version: '2.0.0', repeated })).toMatch(
-    /last full measurement, with 2\.0\.0\.\nWith 2\.1\.0, only the found changes .* 94 .* 2 can no longer/,
-  );
-  const withLoss = { version: '2.0.0', repeated: { ...repeated, lost: ['it is merely slow'] } };
-  expect(measuredWith('2.1.0', withLoss)).toContain('One was lost: it is merely slow.');
-  expect(measuredWith('2.0.0', { version: '2.0.0' })).not.toContain('repeated');
+  const repeated = { version: '2.1.0', found: 94, gone: 2, lost: ['it is merely slow'] };
+  const text = measuredWith('2.1.0', { version: '2.0.0', repeated });
+  expect(text).toMatch(/measured with 2\.0\.0, and the found ones again with 2\.1\.0, except 2 /);
+  expect(text).not.toContain('merely slow');
+  expect(measuredWith('2.0.0', { version: '2.0.0' })).not.toContain('again');
+});
+
+test("the table counts as found only the mechanical changes that today's search finds", () => {
+  const read = (name: string): string =>
+    readFileSync(new URL(`../../results/check-power/${name}`, import.meta.url), 'utf8');
+  const { repeated } = JSON.parse(read('manifest.json'));
+  const found = repeated ? repeated.found + repeated.gone : read('mutations.jsonl').match(/"result":"found"/g)!.length;
+  const rows: string[] = checkPowerTable().match(/^\| mechanical.*/gm);
+  expect(rows.reduce((sum, row) => sum + Number(row.split('|')[4]), 0)).toBe(found);
 });
