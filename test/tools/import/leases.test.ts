@@ -95,6 +95,17 @@ describe('the twin', () => {
     expect(text).not.toMatch(SATURATION_NOTE);
   });
 
+  test('has no leases if only the members that have just restarted and caught up count many', () => {
+    const more = leaseLines({ revoked: 90, commits: 100, commitMs: 150 });
+    const uptimesSec = { a: 180, b: 80, c: 20 };
+    const inputs = Object.entries(uptimesSec).flatMap(([member, uptimeSec]) => {
+      const times = { startSec: 1_700_000_000 - uptimeSec, lastCollectionSec: 1_700_000_000 };
+      return readText(page({ member, ...times, puts: 1000, fsyncs: 1000, more }), member)!;
+    });
+    expect(importCluster(inputs).text).not.toMatch(/operation: lease|saturation/);
+    expect(causesIn(inputs)).not.toContain('expiring-leases');
+  });
+
   test("has the leases also if an API server's scrapes give the other requests", () => {
     const apiserver = (count: number): string =>
       `apiserver_request_total{verb="PUT",resource="pods",code="200"} ${count}\n` +

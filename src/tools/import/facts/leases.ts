@@ -28,6 +28,19 @@ export const MIN_ENDING_PER_SEC = 1;
 /** From this share of the time on, a small change in the duration of a commit makes a large difference to the latency. */
 export const NEAR_SATURATION_SHARE = 0.6;
 
+/** Periods that differ by less than this ratio count as equally long. */
+const MIN_PERIOD_RATIO = 0.9;
+
+/**
+ * The members whose counters cover the longest period. A member that has restarted since also counts the earlier revocations
+ * with which it caught up, so its rate is too high.
+ */
+export function withLongestPeriod<Member extends MemberMetrics>(members: readonly Member[]): readonly Member[] {
+  const periodOf = ({ gained, seconds = 0 }: Member): number => (gained.has(REVOKED) ? seconds : 0);
+  const longestSec = max(members, periodOf) ?? 0;
+  return members.filter((member) => periodOf(member) >= MIN_PERIOD_RATIO * longestSec);
+}
+
 /** The leases that end at one member, and the commits that they cause. */
 export interface EndingLeases {
   readonly perSec: number;
@@ -71,7 +84,7 @@ function commitsAfterRevocations({ now, gained }: MemberMetrics): boolean {
 
 /** Whether the commits after revocations bring some member near saturation. A simulation then overstates the latency. */
 export function isNearSaturation(members: readonly MemberMetrics[]): boolean {
-  return (max(members, (member) => endingLeasesAt(member)?.timeShare) ?? 0) >= NEAR_SATURATION_SHARE;
+  return (max(withLongestPeriod(members), (member) => endingLeasesAt(member)?.timeShare) ?? 0) >= NEAR_SATURATION_SHARE;
 }
 
 /** What a user must know about the twin, the scenario of a cluster, if `isNearSaturation` holds. */

@@ -10,7 +10,7 @@ import { median, sum } from 'd3-array';
 import { type Annotated, assumed, derived } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import type { Samples } from '../samples.js';
-import { endingPerSec, MIN_ENDING_PER_SEC, REVOKED } from './leases.js';
+import { endingPerSec, MIN_ENDING_PER_SEC, REVOKED, withLongestPeriod } from './leases.js';
 import { rateSetting, ratesOf } from './rates.js';
 import { requestCounts } from './request-counts.js';
 
@@ -60,10 +60,10 @@ export function requestStreams(members: readonly MeasuredMember[]): Readonly<Rec
 
 /**
  * The stream of the scenario's workload that stands for the leases; empty if hardly any lease ends. Every member counts all
- * revocations, but one that catches up counts older ones too, hence the median. The leases' keys are in the other streams.
+ * revocations, unless it lags behind, hence the median. The leases' keys are in the other streams.
  */
 export function leaseStreams(members: readonly MeasuredMember[]): Readonly<Record<string, WrittenStream>> {
-  const perSec = median(members, endingPerSec) ?? 0;
+  const perSec = median(withLongestPeriod(members), endingPerSec) ?? 0;
   if (perSec < MIN_ENDING_PER_SEC) return {};
   const rate = derived(rateSetting(perSec), REVOKED);
   const ttl = assumed('2s', 'short, so that leases end at this rate from the first seconds on');
