@@ -200,11 +200,6 @@
     leader_changes, random-1-27: 4
 
 - suite: verify
-  cause: The real cluster changed its leader three times, and every run five times. The cause has not been found.
-  expected:
-    leader_changes, random-1-02: 5
-
-- suite: verify
   cause: Real closed loops completed 4 to 16 % fewer requests. Several trials shared two virtual cores, which is the probable
     cause, since two closed loops without faults that ran alone on etcd 3.6 agreed.
   expected:
