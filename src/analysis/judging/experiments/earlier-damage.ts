@@ -1,6 +1,6 @@
 /*
- * Recognises a run whose damage began before the first step of its plan (plan.ts), such as a plan that repairs a full database. steps.ts
- * makes no experiments on such a run, since they would trace nothing.
+ * Recognises a run whose damage began before the first step of its plan (plan.ts), such as a plan that repairs a full database. The verdict
+ * can say so without any experiment.
  *
  * One long episode can hide what the steps add to it. So the run must also show no sign of new trouble after the first step.
  */

@@ -164,7 +164,11 @@ function isGoal(kind: DamageKind): kind is keyof typeof GOAL_METRICS {
   return kind in GOAL_METRICS;
 }
 
-function isClearRise(kind: DamageKind, { rise, from }: { readonly rise: number; readonly from: number }): boolean {
+/** Whether damage has risen by enough to trace the difference to a step. @param from the damage that there is anyway */
+export function isClearRise(
+  kind: DamageKind,
+  { rise, from }: { readonly rise: number; readonly from: number },
+): boolean {
   if (isRelative(kind)) return exceeds(kind, from + rise, from);
   return from === 0 ? rise > 0 : rise > MIN_GAIN_SHARE * from && exceeds(kind, from + rise, from);
 }

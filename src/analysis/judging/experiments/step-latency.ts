@@ -5,14 +5,14 @@
  * Example: a delay on the leader from 10 to 20 s raises the mean latency in that window from 1.4 to 55 ms.
  */
 
-import { sum } from 'd3-array';
+import { max, sum } from 'd3-array';
 import { requestsIn } from '../../../run/summary/slices.js';
-import type { RunSummary, Slice, Span } from '../../../run/summary/summary.js';
-import { exceeds, slicesIn } from './damage.js';
+import { lengthOf, overlapOf, type RunSummary, type Slice, type Span } from '../../../run/summary/summary.js';
+import { damagesOf, exceeds, isDated, slicesIn } from './damage.js';
 import type { Step } from './plan.js';
 
 /** The window after a step reaches to the first step that is due at least this much later. */
-export const MIN_WINDOW_US = 5_000_000;
+const MIN_WINDOW_US = 5_000_000;
 /** A rise must show in each of this many parts of a window, so that a few outliers are not taken for a higher level. */
 const PARTS = 4;
 const MIN_REQUESTS_PER_PART = 5;
@@ -45,6 +45,19 @@ export function untilUndone(
     return isHigher(meanLatencyUs(shorter, untilNextStep), meanLatencyUs(original, untilNextStep));
   });
   return { ...window, toUs: undoneUs ?? window.toUs };
+}
+
+/** The rest of a window after the last damage in it. A short end of a long window would misdate a rise, and is dropped. */
+export function afterDamage(run: RunSummary, window: Span): readonly Span[] {
+  const damages = damagesOf(run).filter((damage) => isDated(damage) && overlapOf(damage, window) > 0);
+  const rest = { ...window, fromUs: max(damages, ({ toUs }) => toUs) ?? window.fromUs };
+  return lengthOf(rest) >= Math.min(lengthOf(window) / 2, MIN_WINDOW_US) ? [rest] : [];
+}
+
+/** Whether the faults of a run had raised its mean latency shortly before a time. @param background the run without faults */
+export function wasLatencyRaised(run: RunSummary, background: RunSummary, atUs: number): boolean {
+  const window = { fromUs: atUs - MIN_WINDOW_US, toUs: atUs };
+  return isHigher(meanLatencyUs(run, window), meanLatencyUs(background, window));
 }
 
 /** The mean latency of the requests that were sent in a window, whatever their outcome, µs. It is NaN if there are none. */
