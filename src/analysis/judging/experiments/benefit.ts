@@ -73,7 +73,7 @@ function unsuccessfulIn({ failed, unanswered }: Slice): number {
 }
 
 /** The mean latency of each run in a window, µs, without the times at which any of the runs has an unsuccessful request. */
-function meansWithoutFailuresUs(runs: readonly RunSummary[], window: Span): readonly number[] {
+export function meansWithoutFailuresUs(runs: readonly RunSummary[], window: Span): readonly number[] {
   // The runs may have slices of different lengths. Each length is a multiple of the shorter ones.
   const stepUs = Math.max(...runs.map(({ sliceUs }) => sliceUs));
   const stepOf = ({ atUs }: Slice): number => Math.floor(atUs / stepUs);

@@ -10,7 +10,16 @@
 
 import { greatest } from 'd3-array';
 import { lengthOf, type RunSummary, type Span } from '../../../run/summary/summary.js';
-import { endsDamage, harmOf, hasOpenOutage, isDirect, isTrade, type RemedyPair, rankOf } from './benefit.js';
+import {
+  endsDamage,
+  harmOf,
+  hasOpenOutage,
+  isDirect,
+  isTrade,
+  meansWithoutFailuresUs,
+  type RemedyPair,
+  rankOf,
+} from './benefit.js';
 import { amountOf, type DamageKind, type DamageWindow, damagesOf, isCount, WHOLE_RUN } from './damage.js';
 import type { Step } from './plan.js';
 import { isClearRise } from './step-damage.js';
@@ -105,9 +114,11 @@ function latencyBenefits(step: Step, pair: RemedyPair, { steps, background }: Co
         untreated: meanLatencyUs(pair.untreated, window),
         treated: meanLatencyUs(pair.treated, window),
       },
-      isBetter: (other) =>
-        isSteadilyAbove(other.untreated, window, meanLatencyUs(other.treated, window)) &&
-        !isTrade(measure, other, step.atUs),
+      isBetter({ treated, untreated }) {
+        // With another seed, the step may cost a request or two. Their timeouts would hide the level at which the latency settles.
+        const [treatedUs] = meansWithoutFailuresUs([treated], window);
+        return isSteadilyAbove(untreated, window, treatedUs!) && !isTrade(measure, { treated, untreated }, step.atUs);
+      },
     };
   });
 }
