@@ -17,6 +17,7 @@ import type { NotInjected } from '../result.js';
 import { asGroup, type DrillBaseline, isBad, type LatencyQuantiles, latencyQuantilesOf, slowness } from './baseline.js';
 import { type LastingChange, lastingChangeAgainst, lastingChangeOf } from './lasting-change.js';
 import type { SeenRequest } from './request-log.js';
+import { withoutStragglers } from './stragglers.js';
 import { isAnyOverloaded } from './usual-queues.js';
 
 /** What the users of a cluster see of one failure, in one run. */
@@ -72,6 +73,8 @@ interface ObservedRun extends Partial<Disturbances> {
   /** The requests that had not ended; default: the unanswered ones among `requests`. */
   readonly inFlight?: readonly SeenRequest[];
   readonly isLeaderless?: boolean;
+  /** When the last fault began or ended. Missing if a fault may still slow requests, and in drills, which end once they are calm. */
+  readonly healedUs?: number | undefined;
   /** When members became the leader. */
   readonly electedUs: readonly number[];
   /** When the processes of a control plane began and stopped to work, in chronological order. */
@@ -95,7 +98,8 @@ export function impactOf(run: ObservedRun, baseline: DrillBaseline): DrillImpact
   const clusterUs = sum(outages, (outage, i) => stuck[i]?.clusterUs ?? outage.endUs - outage.fromUs);
 
   // The cluster has recovered once the trouble, the outages and the absences are all over.
-  const trouble = troubleOf(after, span, baseline);
+  const telling = run.healedUs === undefined ? after : withoutStragglers(after, run.healedUs, baseline);
+  const trouble = troubleOf(telling, span, baseline);
   const endOfTroubleUs = Math.max(trouble.untilUs, outages.at(-1)?.endUs ?? injectionUs);
   const during =
     trouble.isOver && endOfTroubleUs > injectionUs ? after.filter((each) => dueUsOf(each) <= endOfTroubleUs) : after;

@@ -1,0 +1,42 @@
+/* A late slow request on a lossy network is not the time to recover, but a lasting slowdown or outage still is no recovery. */
+// @module-tag long
+
+import { range } from 'd3-array';
+import { expect, test } from 'vitest';
+import { runScenario } from '../../../src/run/index.js';
+import { OPTIONS, resolved } from '../scenarios.js';
+
+const LOSSY = `
+name: lossy
+cluster: { members: 3, leader: m1 }
+network: { members: { egress: { delay: 2ms, loss: 0.1% } } }
+allow-quorum-loss: true
+workload: { kind: open-loop, operations: put, rate: 20/s, timeout: 2s }
+measure: [recovery]
+stop: { after: 60s }
+`;
+const CRASH = '{ at: 5s, action: crash, target: leader, for: 4s }';
+
+/** The replications in which `recovery < 15s` would pass. */
+function passing(faults: readonly string[], replications: number): readonly number[] {
+  const scenario = resolved(LOSSY, { faults: `[${faults.join()}]` });
+  return range(replications).filter((replication) => {
+    const { value, isLowerBound } = runScenario(scenario, { ...OPTIONS, replication }).result.metrics['recovery']!;
+    return !isLowerBound && value < 15;
+  });
+}
+
+test('a lossy cluster recovers from a leader crash within 15 s in every replication', () => {
+  expect(passing([CRASH], 10)).toEqual(range(10));
+});
+
+test.each([
+  ['a slow disk', ['{ at: 6s, action: slow-disk, target: m2, extra: 100ms }']],
+  ['a delay', ['{ at: 6s, action: egress-delay, target: m2, delay: 50ms }']],
+  ['more packet loss', ['{ at: 6s, action: packet-loss, target: m2, ratio: 3% }']],
+  ['a lost quorum', ['{ at: 20s, action: crash, target: m2 }', '{ at: 20s, action: crash, target: m3 }']],
+  ['a brief delay long after the crash', ['{ at: 40s, action: egress-delay, target: m2, delay: 200ms, for: 300ms }']],
+  ['a stall that repeats', ['{ at: 20s, every: 12s, action: pause, target: leader, for: 300ms }']],
+])('no replication recovers within 15 s from a crash and %s', (_, faults) => {
+  expect(passing([CRASH, ...faults], 4)).toEqual([]);
+});
