@@ -155,6 +155,20 @@ describe('a backlog', () => {
     expect(projectionWarnings(metricsOf(changes, QUEUE))).toEqual([]);
   });
 
+  it('is that of the requests, even if the lateness of expiring leases grows faster', { tags: 'long' }, () => {
+    const metrics = metricsOf(
+      {
+        'cluster.disk': '{fsync: {lognormal: {median: 5ms, sigma: 0.3}}}',
+        'workload.streams':
+          '{leases: {operation: lease, rate: 120/s, ttl: 5s, lifetime: 0s}, puts: {operation: put, rate: 20/s}}',
+        network: '{}',
+        'stop.after': '1m',
+      },
+      QUEUE,
+    );
+    expectNear(metrics['backlog_growth']!.value * 60_000, metrics['latency_puts_max']!.value, 0.2);
+  });
+
   it('is reported after a permanent fault', () => {
     const metrics = metricsOf({ ...callers, faults: `[{at: 2s, ${slowDisk}}]`, 'stop.after': '20s' }, QUEUE);
     expect(projectionWarnings(metrics)).toEqual([

@@ -16,6 +16,7 @@ import type { ResolvedScenario } from '../../../scenario/config.js';
 import { demandOf } from '../../../scenario/demand.js';
 import { isOpenEnded } from '../load-pattern.js';
 import type { DurationTotal } from '../measurements.js';
+import { declarationOf } from '../metrics.js';
 import { type DatabaseTrend, timeOfSize } from './database-projection.js';
 import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
@@ -228,7 +229,11 @@ function reportBacklogs({ steady }: RunReadings, { record }: MeterResult): void 
   if (steady.length <= BACKLOG.windows) return;
   const edges = range(BACKLOG.windows + 1).map((i) => steady[Math.round((i * (steady.length - 1)) / BACKLOG.windows)]!);
   const metrics = [...edges.at(-1)!.durations.keys()];
-  const requestGrowth = max(metrics, (metric) => (metric === 'pod_start' ? undefined : growthOf(metric, edges)));
+  // Some durations are no latency, such as how late leases expire. A plug-in's duration has no declaration, and counts as one.
+  const latencies = metrics.filter(
+    (metric) => metric !== 'pod_start' && declarationOf(`${metric}_mean`)?.isSpeed !== false,
+  );
+  const requestGrowth = max(latencies, (metric) => growthOf(metric, edges));
   const podGrowth = growthOf('pod_start', edges);
   if (requestGrowth !== undefined) record('backlog_growth', 'ratio', requestGrowth);
   if (podGrowth !== undefined) record('pod_backlog_growth', 'ratio', podGrowth);
