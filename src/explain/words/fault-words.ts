@@ -1,10 +1,13 @@
 import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.js';
 import { partition } from '../../model/faults/partition.js';
+import { zoneText } from '../../run/measuring/timeline.js';
 import { listed } from '../../words/list.js';
 
 /** The fields of an injected fault that are needed to describe it. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> &
-  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable' | 'hidesBuiltIn'>> & { readonly form?: string | undefined };
+  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable' | 'hidesBuiltIn' | 'isZoneWide' | 'zone'>> & {
+    readonly form?: string | undefined;
+  };
 
 /** The default text for `{others}`: those from whom a network fault cuts off its target. */
 const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
@@ -13,7 +16,7 @@ const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
   'no-network': 'everyone',
 };
 
-/** A fault's text templates, with `{target}` and `{others}` filled in. A plug-in's fault gets generic ones with its name. */
+/** A fault's text templates, with their placeholders filled in. A plug-in's fault gets generic ones with its name. */
 export function wordsOfFault({
   fault,
   member,
@@ -22,6 +25,8 @@ export function wordsOfFault({
   peer,
   unreachable,
   hidesBuiltIn,
+  isZoneWide,
+  zone,
 }: NamedFault): Required<FaultWords> {
   const builtIn = hidesBuiltIn ? undefined : faults.find(({ name }) => name === fault);
   const words: FaultWords = builtIn?.wordsByForm?.[form] ??
@@ -36,10 +41,17 @@ export function wordsOfFault({
     };
   const otherSide = unreachable && effect !== 'no-clients' ? listed(unreachable) : undefined;
   const others = peer ?? otherSide ?? OTHERS[effect] ?? 'others';
-  const filled = (text: string): string =>
-    text.replace(/\{(target|others)\}/g, (_, key) => (key === 'target' ? member : others));
-  const entries = Object.entries({ lasted: words.past, ...words }).map(([key, text]) => [key, filled(text)]);
+  const values: Readonly<Record<string, string>> = { target: member, others, zone: zoneText({ zone, member }) };
+  const filled = (text: string): string => text.replace(/\{(target|others|zone)\}/g, (_, key) => values[key]!);
+  const templates = { lasted: words.past, ...words, ...(isZoneWide && builtIn?.zoneWords) };
+  const entries = Object.entries(templates).map(([key, text]) => [key, filled(text)]);
   return Object.fromEntries(entries);
+}
+
+/** The noun for the same zone-wide fault in several zones: `the power loss in zone a and zone b`. */
+export function zonesNoun(injections: readonly [NamedFault, ...NamedFault[]]): string {
+  const zones = listed([...new Set(injections.map(zoneText))].sort());
+  return wordsOfFault(injections[0]).noun.replace(zoneText(injections[0]), () => zones);
 }
 
 /** The noun for the same fault on all of these members at once: `the slow disk on m1, m2 and m3`. */

@@ -11,6 +11,9 @@ export interface Injection {
   /** Which of its actions the fault takes, if it has several: `remove` or `add` for `change-members`. */
   readonly form?: string;
   readonly isClusterWide?: true;
+  /** Set if the fault hits everything in the member's zone. `zone` is the zone's name, if it has one. */
+  readonly isZoneWide?: true;
+  readonly zone?: string;
   /** Set if the fault is a plug-in that has the name of a built-in fault. */
   readonly hidesBuiltIn?: true;
   /** The member at the other end of a link. */

@@ -28,6 +28,12 @@ export const powerOff = fault({
     mark: 'loses power',
     endMark: 'is back',
   },
+  zoneWords: {
+    noun: 'the power loss in {zone}',
+    present: '{target} loses power with the rest of {zone}',
+    past: '{target} lost power with the rest of {zone}',
+    lasted: '{zone} had no power',
+  },
   inject({ network, switchOff, keptRecords = () => 0 }, target, { zone }) {
     const switchNetworkOn = network.cutPower(target.address.host);
     // This kills the member. `keptRecords` decides how many of its unsynced WAL records survive.

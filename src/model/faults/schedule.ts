@@ -111,9 +111,12 @@ class Injector {
   private injectInto({ member, side, ...partitionDetails }: FaultHit, planned: PlannedFault): void {
     const { simulator, members } = this.env;
     const { index, config, fault, options } = planned;
+    const zone = this.env.zoneOf?.(member.name);
+    const isNamedAfterZone = 'zoneWords' in fault && fault.isZoneWide?.(options);
     const injection: Injection = {
       ...injectionOf(fault, { index, members, target: member, options }),
       ...partitionDetails,
+      ...(isNamedAfterZone && { isZoneWide: true, ...(zone !== undefined && { zone }) }),
       ...(config.hidesBuiltIn && { hidesBuiltIn: true }),
     };
     this.announce('fault-struck', injection);

@@ -223,7 +223,12 @@ function outcomesOf(
     );
   }
 
-  const faults = faultSpans(moments).map(
+  // A zone's fault has a span for each member of the zone, but is marked once.
+  const spans = faultSpans(moments).filter(({ zone, index, fromUs }, i, all) => {
+    const previous = all[i - 1];
+    return zone === undefined || previous?.index !== index || previous.fromUs !== fromUs;
+  });
+  const faults = spans.map(
     (span): ShadedFault => ({
       name: `${injectionLabel(span)}${span.isRefused ? ' (refused)' : ''}`,
       fromSec: (span.fromUs - startUs) / 1e6,

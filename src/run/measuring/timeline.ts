@@ -53,13 +53,20 @@ export function miscountText({
   return `${member} applies an old membership change after a snapshot, and takes ${listed(voters)} for the voters`;
 }
 
-/** What is done, and to which member: `crash m1`, `remove m3`. */
-export function injectionLabel({ fault, form, member }: Injection): string {
-  return `${form ?? fault} ${member}`;
+/** The zone of a zone-wide fault: `zone a`, or `m1's zone` if the zone has no name. */
+export function zoneText({ zone, member }: { readonly zone?: string | undefined; readonly member: string }): string {
+  return zone === undefined ? `${member}'s zone` : `zone ${zone}`;
 }
 
-/** `crash m1`, `cut-link m1 from m2`. */
+/** What is done, and to which member or zone: `crash m1`, `remove m3`, `power-off zone a`. */
+export function injectionLabel(injection: Injection): string {
+  const { fault, form, member, isZoneWide } = injection;
+  return `${form ?? fault} ${isZoneWide ? zoneText(injection) : member}`;
+}
+
+/** `crash m1`, `cut-link m1 from m2`. A zone has one injection for each of its members: `power-off zone a (m1)`. */
 function injectionText(injection: Injection): string {
+  if (injection.zone !== undefined) return `${injectionLabel(injection)} (${injection.member})`;
   const others = injection.unreachable?.join(', ') ?? injection.peer;
   return others === undefined ? injectionLabel(injection) : `${injectionLabel(injection)} from ${others}`;
 }
