@@ -11,6 +11,20 @@ export function lastingChangeText(change: (LastingChange & { readonly isPollPend
   return `The change is permanent: ${levels}.`;
 }
 
+/**
+ * The same for a run with several faults, where "the change" would be taken for the effect of the fault that was named last.
+ *
+ * @param subject the faults behind the change, with the auxiliary verb: `m3's egress delay has`
+ */
+export function attributedChangeText(
+  change: LastingChange & { readonly isPollPending: boolean },
+  subject: string,
+): string {
+  const levels = `${change.afterMs > change.beforeMs ? 'raised' : 'lowered'} the mean latency ${levelsText(change)}`;
+  if (!change.isPollPending) return `By the end of the run, ${subject} permanently ${levels}.`;
+  return `By the end of the run, ${subject} ${levels}; the balancer's next poll may change that.`;
+}
+
 export function levelsText({ beforeMs, afterMs }: LastingChange): string {
   return `from ${durationText(1000 * beforeMs)} to ${durationText(1000 * afterMs)}`;
 }

@@ -18,6 +18,8 @@ import type { ResolvedScenario } from '../../../scenario/config.js';
 export interface LastingEffect extends LastingChange {
   /** Whether the balancer has yet to poll the members since the last fault, which may undo the change. */
   readonly isPollPending: boolean;
+  /** The faults without which the latency would not have changed as much. Missing unless each fault was removed in turn. */
+  readonly faults?: readonly number[];
 }
 
 export function lastingEffectOf(
