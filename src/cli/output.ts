@@ -66,7 +66,7 @@ function highlighted(text: string, stream: OutputStream): string {
   const { red, bold } = styleOf(stream);
   return text
     .replace(/^violated: .*/gm, (line) => red(line))
-    .replace(/^( *)(Observed: .*?\.)(?= |$)/gm, (_, indent, sentence) => indent + bold(sentence));
+    .replace(/^( *)(Observed:$|Observed: .*?\.(?= |$))/gm, (_, indent, sentence) => indent + bold(sentence));
 }
 
 /** Prints a message on stderr, without the secrets of URLs that it quotes from files. */

@@ -7,6 +7,8 @@ export interface Verdict {
   readonly answer: string;
   /** What else was observed; empty if there is nothing to add. */
   readonly reason: string;
+  /** `answer` and `reason` once more, divided for a terminal; only if the run has several kinds of damage. */
+  readonly itemized?: ItemizedText;
   /**
    * Which faults caused the outage or other damage, as reruns without them show; undefined without faults, and until that is known.
    * For a plan, it may have several lines.
@@ -14,6 +16,14 @@ export interface Verdict {
   readonly cause?: string | undefined;
   /** The metric that the answer gives; undefined if there is none. */
   readonly figure: VerdictMetric | undefined;
+}
+
+/** What was observed, as a list. The texts before and after the list may be empty. */
+export interface ItemizedText {
+  readonly before: string;
+  /** One item for each kind of damage. */
+  readonly items: readonly string[];
+  readonly after: string;
 }
 
 /** The metric behind an answer. Other runs of the scenario give other values. */
