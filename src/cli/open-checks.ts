@@ -38,9 +38,14 @@ export function closeInvariants(plugInFiles: readonly string[]): void {
   for (const file of plugInFiles) open.delete(resolve(file));
 }
 
-/** Closes all open checks, and returns them. @param command the running command's name, for the reasons */
-export function skipOpenChecks(command = 'this command'): readonly SkippedCheck[] {
-  const skipped = [...open.values()].map(({ name, reason = `${command} does not judge it` }) => ({ name, reason }));
+/** The checks that would be skipped if the command ended now. @param command the running command's name, for the reasons */
+export function openChecks(command = 'this command'): readonly SkippedCheck[] {
+  return [...open.values()].map(({ name, reason = `${command} does not judge it` }) => ({ name, reason }));
+}
+
+/** Closes all open checks, and returns them. */
+export function skipOpenChecks(command?: string): readonly SkippedCheck[] {
+  const skipped = openChecks(command);
   open.clear();
   return skipped;
 }

@@ -19,17 +19,26 @@ export function interruption(session: Session): AbortSignal {
   return abort.signal;
 }
 
+let interrupted: AbortController | undefined;
+
+/** Aborts at the first interrupt of a command that shuts down gracefully. Undefined if an interrupt ends the process anyway. */
+export function firstInterrupt(): AbortSignal | undefined {
+  return interrupted?.signal;
+}
+
 /**
  * Asks a command to shut down gracefully at the first Ctrl-C (or SIGTERM); the second ends it. Without this call, signals end
  * the process as usual, however busy it is.
  */
 export function onInterrupt(stop: () => void): void {
+  interrupted ??= new AbortController();
   let pendingStop: (() => void) | undefined = stop;
   const interrupt = () => {
     if (pendingStop === undefined) process.exit(EXIT.interrupted);
     const stopNow = pendingStop;
     pendingStop = undefined;
     stopNow();
+    interrupted?.abort();
   };
   process.on('SIGINT', interrupt);
   process.on('SIGTERM', interrupt);

@@ -108,3 +108,36 @@ test('the verdict on a failed assertion appears only once if stderr is redirecte
   expect(stdout.match(/Observed:/g)).toHaveLength(1);
   expect(stdout).toMatch(/\n\nfailed: errors = 0\n.*\nAssertions: 1 failed .*\n$/);
 });
+
+test('three kinds of damage get a line each in the terminal, and stay one paragraph in JSON', {
+  tags: 'long',
+}, async () => {
+  const file = written(
+    TEXT.replace(/.*clock-jump.*/, '  - { at: 7s, action: slow-disk, target: leader, extra: 150ms, for: 4s }').replace(
+      'after: 6s',
+      'after: 12s',
+    ),
+  );
+  const { stdout } = await invoke('run', file, '--jobs', '1');
+  const items = /^Observed:\n(.*?)^Shown/ms.exec(stdout)![1]!.split(/^- /m).slice(1).map(plain);
+  expect(items).toHaveLength(3);
+  const { verdict } = JSON.parse((await invoke('run', file, '--explain', '--format', 'json', '--jobs', '1')).stdout);
+  expect(`${verdict.answer} ${verdict.reason}`).toBe(items.join(' '));
+});
+
+test('a run gets the larger budget only without assertions', { tags: 'long' }, async () => {
+  expect((await invoke('run', 'backup', '--expect', 'errors = 0')).stdout).toContain(
+    'The effect of the faults is not known',
+  );
+  expect((await invoke('run', 'backup')).stdout).toContain('Shown by experiment');
+});
+
+test.each([
+  ['errors = 0', 'api_calls_failed'],
+  ['unanswered = 0', 'api_calls_unanswered'],
+])('under Kubernetes, the assertion %s points to %s', async (assertion, metric) => {
+  const file = written('{ name: k, workload: { kind: kubernetes, nodes: 2 }, stop: { after: 2s } }');
+  expect(plain((await invoke('run', file, '--expect', assertion)).stderr)).toContain(
+    `not measured; under Kubernetes, assert ${metric}`,
+  );
+});
