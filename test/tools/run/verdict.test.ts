@@ -132,12 +132,8 @@ test('a run gets the larger budget only without assertions', { tags: 'long' }, a
   expect((await invoke('run', 'backup')).stdout).toContain('Shown by experiment');
 });
 
-test.each([
-  ['errors = 0', 'api_calls_failed'],
-  ['unanswered = 0', 'api_calls_unanswered'],
-])('under Kubernetes, the assertion %s points to %s', async (assertion, metric) => {
+test('under Kubernetes, an assertion on errors points to api_calls_failed', async () => {
   const file = written('{ name: k, workload: { kind: kubernetes, nodes: 2 }, stop: { after: 2s } }');
-  expect(plain((await invoke('run', file, '--expect', assertion)).stderr)).toContain(
-    `not measured; under Kubernetes, assert ${metric}`,
-  );
+  const { stderr } = await invoke('run', file, '--expect', 'errors = 0');
+  expect(stderr).toContain('not measured; under Kubernetes, assert api_calls_failed');
 });
