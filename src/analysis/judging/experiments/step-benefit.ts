@@ -101,9 +101,11 @@ function latencyBenefits(step: Step, pair: RemedyPair, { steps, background }: Co
     const endsUs = step.during.map(({ toUs }) => toUs).filter((toUs) => toUs > window.fromUs && toUs < window.toUs);
     return [window, ...endsUs.map((toUs) => ({ ...window, toUs }))];
   };
+  // Slow requests are part of the mean latency, so only other damage shortens a window.
+  const disruptions = damagesOf(pair.treated).filter(({ kind }) => kind !== 'slow');
   const windows = latencyWindowsOf(step, steps, pair.treated)
     .flatMap(withEarlierEnds)
-    .flatMap((window) => afterDamage(pair.treated, window))
+    .flatMap((window) => afterDamage(disruptions, window))
     .sort((a, b) => lengthOf(b) - lengthOf(a));
 
   return windows.map((window): PossibleBenefit => {

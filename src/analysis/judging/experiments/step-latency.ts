@@ -8,7 +8,7 @@
 import { max, sum } from 'd3-array';
 import { requestsIn } from '../../../run/summary/slices.js';
 import { lengthOf, overlapOf, type RunSummary, type Slice, type Span } from '../../../run/summary/summary.js';
-import { damagesOf, exceeds, isDated, slicesIn } from './damage.js';
+import { type Damage, exceeds, isDated, slicesIn } from './damage.js';
 import type { Step } from './plan.js';
 
 /** The window after a step reaches to the first step that is due at least this much later. */
@@ -47,10 +47,10 @@ export function untilUndone(
   return { ...window, toUs: undoneUs ?? window.toUs };
 }
 
-/** The rest of a window after the last damage in it. A short end of a long window would misdate a rise, and is dropped. */
-export function afterDamage(run: RunSummary, window: Span): readonly Span[] {
-  const damages = damagesOf(run).filter((damage) => isDated(damage) && overlapOf(damage, window) > 0);
-  const rest = { ...window, fromUs: max(damages, ({ toUs }) => toUs) ?? window.fromUs };
+/** The rest of a window after the last of these damages in it. A short end of a long window would misdate a rise, and is dropped. */
+export function afterDamage(damages: readonly Damage[], window: Span): readonly Span[] {
+  const overlapping = damages.filter((damage) => isDated(damage) && overlapOf(damage, window) > 0);
+  const rest = { ...window, fromUs: max(overlapping, ({ toUs }) => toUs) ?? window.fromUs };
   return lengthOf(rest) >= Math.min(lengthOf(window) / 2, MIN_WINDOW_US) ? [rest] : [];
 }
 

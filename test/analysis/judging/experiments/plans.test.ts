@@ -40,7 +40,7 @@ test('restarts are not blamed for the slow requests of a lossy network', () => {
 
 test('a step that harms only together with an earlier one is named with it', () => {
   expect(stepByStep(plan('slow-then-crash')).cause).toMatch(
-    /^- With m3's crash \(25 to 40 s\) during m2's slow disk, [\d,]+ successful requests take over 100 ms\.$/m,
+    /^- With m3's crash \(25 to 40 s\) during m2's slow disk, [\d,]+ successful requests take over 100 ms and the mean latency/m,
   );
 });
 
@@ -102,11 +102,29 @@ test('a crash that is the first step is not taken for earlier damage', () => {
   expect(stepByStep(withSteps('50/s', ...faults)).blamed).toEqual([0]);
 });
 
-test('nothing is run for a database that was full before the first step', () => {
-  const text = readFileSync(new URL('../../../../scenarios/full-database.yaml', import.meta.url), 'utf8');
-  const { runs, cause } = stepByStep(text);
-  expect(cause).toMatch(/^The damage began before the first step, which is due at 60 s\./);
-  expect(runs).toBe(0);
+test('of the steps that repair a full database, the one after which writes resume gets the credit', () => {
+  const { cause, credited } = stepByStep(plan('raise-quota'));
+  expect(cause).toMatch(/^The damage began before the first step, which is due at 12 s\./);
+  expect(cause).toMatch(/^- The disarming of the NOSPACE alarm \(at 24 s\) helps by ending the outage: /m);
+  expect(credited).toEqual([3]);
+});
+
+test('a step that turns slow requests into failures gets no credit', () => {
+  const faults = ['{ at: 10s, action: slow-disk, target: m1, extra: 200ms }', '{ at: 20s, action: crash, target: m2 }'];
+  const text = withSteps('10/s', ...faults, '{ at: 20s, action: crash, target: m3 }');
+  expect(stepByStep(`${text}\n  allow-quorum-loss: true`)).toMatchObject({ blamed: [0, 1, 2], credited: [] });
+});
+
+test('a leadership transfer gets credit for undoing a rise of the latency, until the delay would have ended anyway', () => {
+  const { steps, credited } = stepByStep(
+    withSteps(
+      '20/s',
+      '{ at: 10s, action: egress-delay, target: m1, delay: 25ms, for: 30s }',
+      '{ at: 20s, action: move-leader, target: m2 }',
+    ),
+  );
+  expect(credited).toEqual([1]);
+  expect(steps[1]!.benefits).toMatchObject([{ measure: { kind: 'latency', window: { toUs: 40e6 } } }]);
 });
 
 test('a higher latency is reported only until a later step undoes it', () => {

@@ -29,6 +29,8 @@ export function stepByStep(text: string, replication = 0) {
     steps,
     /** The faults of the steps to which damage was traced. */
     blamed: steps.filter(({ adds }) => adds.length > 0).flatMap(({ faults }) => faults),
+    /** The faults of the steps that are said to help, even if only probably. */
+    credited: steps.filter((step) => step.benefits ?? step.unconfirmedBenefit).flatMap(({ faults }) => faults),
     cause: verdictOf({ settings, summary }, findings).cause!,
   };
 }
