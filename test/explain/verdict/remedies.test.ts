@@ -59,6 +59,15 @@ test('a crash that causes an outage does not help by forestalling a hang of the 
   expect(cause).not.toContain('helps');
 });
 
+test('a step that prevents a later outage helps, but is not said to end it', () => {
+  const cause = causeOf([
+    'at: 3s, action: change-members, target: m3',
+    'at: 4s, action: change-members, target: m2',
+    ...['m2', 'm3'].map((member) => `at: 10s, action: crash, target: ${member}`),
+  ]);
+  expect(cause).toMatch(/removal of m2 \(at 4 s\) helps: without it, writes stall for over 15 s/);
+});
+
 test('a lasting change of the latency is put down to the fault that causes it', () => {
   const cause = causeOf([
     'at: 3s, action: egress-delay, target: m3, delay: 30ms',

@@ -87,10 +87,13 @@ export function meansWithoutFailuresUs(runs: readonly RunSummary[], window: Span
 /** The time from a remedy to the end of the run is divided into this many parts, to tell lasting damage from scattered damage. */
 const PARTS = 4;
 
-/** Whether a remedy ends an outage, or harm to requests, that would otherwise go on until the end of the run. */
+/** Whether a remedy ends an outage, or harm to requests, that had begun before it and would otherwise last into the end of the run. */
 export function endsDamage(measure: DamageWindow, { treated, untreated }: RemedyPair, dueUs: number): boolean {
-  if (measure.kind === 'outage') return hasOpenOutage(untreated) && !hasOpenOutage(treated);
-  if (!isOfRequests(measure.kind)) return false;
+  if (measure.kind === 'outage') {
+    return hasOpenOutage(untreated) && untreated.stalls.at(-1)!.fromUs <= dueUs && !hasOpenOutage(treated);
+  }
+  const hasBegun = harmOf(untreated, { ...measure, window: { fromUs: 0, toUs: dueUs } }) > 0;
+  if (!isOfRequests(measure.kind) || !hasBegun) return false;
   const isHarmedIn = (run: RunSummary, part: number): boolean => {
     const partUs = (run.endUs - dueUs) / PARTS;
     const fromUs = dueUs + part * partUs;
