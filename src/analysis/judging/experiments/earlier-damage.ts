@@ -1,6 +1,6 @@
 /*
  * Recognises a run whose damage began before the first step of its plan (plan.ts), such as a plan that repairs a full database. The verdict
- * can say so without any experiment.
+ * can say so without any experiment, and also after which step the damage ended.
  *
  * One long episode can hide what the steps add to it. So the run must also show no sign of new trouble after the first step.
  */
@@ -8,7 +8,9 @@
 import { min, sum } from 'd3-array';
 import { requestsIn } from '../../../run/summary/slices.js';
 import { overlapOf, type RunSummary, type Span } from '../../../run/summary/summary.js';
-import { type Damage, damagesOf, isDated, isOfRequests, slicesIn } from './damage.js';
+import { hasOpenOutage } from './benefit.js';
+import { type Damage, type DamageKind, damagesOf, isDated, isOfRequests, slicesIn } from './damage.js';
+import type { Subset } from './experiment-runner.js';
 import type { Step } from './plan.js';
 import { isSteadilyAbove, latencyWindowsOf, meanLatencyUs } from './step-latency.js';
 
@@ -36,6 +38,22 @@ export function isAllDamageEarlier(run: RunSummary, steps: readonly Step[]): boo
       ? harmedShare(run, window) > MIN_RISE_FACTOR * earlierShare
       : isSteadilyAbove(run, window, usualUs);
   return !steps.flatMap((step) => latencyWindowsOf(step, steps, run)).some(isWorse);
+}
+
+/** The end of a run's worst damage, and the faults of the last step before it. That is observed, and shows no cause. */
+export interface DamageEnd {
+  readonly kind: DamageKind;
+  readonly atUs: number;
+  readonly after: Subset;
+}
+
+/** @returns undefined unless an outage, or else the failures, ended for good after a step */
+export function damageEndOf(run: RunSummary, steps: readonly Step[]): DamageEnd | undefined {
+  const damages = damagesOf(run);
+  const last = damages.findLast(({ kind }) => kind === 'outage') ?? damages.findLast(({ kind }) => kind === 'failed');
+  if (last === undefined || hasOpenOutage(run) || last.settledUs > run.endUs - DATING_ERROR_US) return undefined;
+  const step = steps.findLast(({ atUs }) => atUs <= last.settledUs);
+  return step && { kind: last.kind, atUs: Math.max(last.toUs, step.atUs), after: step.faults };
 }
 
 function hasBegunBefore(run: RunSummary, damage: Damage, atUs: number): boolean {

@@ -103,10 +103,16 @@ test('a crash that is the first step is not taken for earlier damage', () => {
 });
 
 test('of the steps that repair a full database, the one after which writes resume gets the credit', () => {
-  const { cause, credited } = stepByStep(plan('raise-quota'));
+  const { cause, credited } = stepByStep(plan('raise-quota'), 0, { testsRepairs: true });
   expect(cause).toMatch(/^The damage began before the first step, which is due at 12 s\./);
   expect(cause).toMatch(/^- The disarming of the NOSPACE alarm \(at 24 s\) helps by ending the outage: /m);
   expect(credited).toEqual([3]);
+});
+
+test('with the smaller budget, nothing is run for a full database, but the step after which writes resume is named', () => {
+  const { cause, runs } = stepByStep(plan('raise-quota'));
+  expect(cause).toMatch(/ Writes resumed at 24(\.\d)? s, after the disarming of the NOSPACE alarm \(at 24 s\)\.$/m);
+  expect(runs).toBe(0);
 });
 
 test('a step that turns slow requests into failures gets no credit', () => {

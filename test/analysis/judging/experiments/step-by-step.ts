@@ -6,7 +6,7 @@ import { verdictOf } from '../../../../src/explain/verdict/verdict.js';
 import { runScenario } from '../../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../../run/scenarios.js';
 
-export function stepByStep(text: string, replication = 0) {
+export function stepByStep(text: string, replication = 0, { testsRepairs = false } = {}) {
   const settings = resolved(text);
   let runs = -1;
   const summaryOf = (experiment: { faults: readonly number[]; replication: number }) => {
@@ -18,7 +18,7 @@ export function stepByStep(text: string, replication = 0) {
   // This is the least that the default budget leaves for the steps.
   const budget = DEFAULT_BUDGET.budget - DEFAULT_BUDGET.fullBudget!;
   const findings = runInvestigation(
-    investigate(settings, summary, { replication, budget, fullBudget: 0, joinsIncidents: true }),
+    investigate(settings, summary, { replication, budget, fullBudget: 0, testsRepairs, joinsIncidents: true }),
     summaryOf,
   );
   const stepwise = findings.kind === 'over-budget' ? findings.stepwise : undefined;
