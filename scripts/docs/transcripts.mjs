@@ -51,6 +51,7 @@ export const TRANSCRIPTS = {
   hello: { command: 'run hello', paragraphs: [0, 3] },
   'pick-leader': { command: 'run hello --balancer pick-leader', paragraphs: [2, 3] },
   crash: { command: 'run mine.yaml', paragraphs: [-1] },
+  runbook: last('run examples/runbook.yaml'),
   timeouts: {
     command: 'sweep mine.yaml --vary "cluster.raft.election-timeout=500ms,1s,2s" --replications 10 --metrics no_writes',
     paragraphs: [0, 2],
