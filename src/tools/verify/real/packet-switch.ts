@@ -8,6 +8,7 @@
 
 import { createSocket } from 'node:dgram';
 import { ExactTimers, nowUs } from './clock.js';
+import { FairQueue } from './fair-queue.js';
 import { type LinkChange, Links, type Topology } from './links.js';
 import { DIRECT_SUBNET, HARNESS, redirect, UNDERLAY, VXLAN_PORT } from './packets.js';
 
@@ -23,6 +24,7 @@ export type SwitchCommand =
 const BUFFER_BYTES = 8 * 2 ** 20;
 
 const timers = new ExactTimers();
+const outgoing = new FairQueue();
 const undoById = new Map<number, () => void>();
 let links: Links;
 
@@ -37,7 +39,8 @@ function start({ members, callerHosts }: Topology): void {
     const atUs = nowUs();
     const packet = redirect(frame);
     if (packet === undefined) return;
-    const send = (): void => socket.send(frame, VXLAN_PORT, UNDERLAY.harness, () => {});
+    const flow = `${packet.subnet} ${packet.from} ${packet.to} ${packet.ports}`;
+    const send = (): void => outgoing.add(flow, () => socket.send(frame, VXLAN_PORT, UNDERLAY.harness, () => {}));
     if (packet.subnet === DIRECT_SUBNET) return send();
     const nameOf = (host: number) => (host === HARNESS ? callerHosts[packet.subnet - 1] : members[host - 1]);
     const [from, to] = [nameOf(packet.from), nameOf(packet.to)];

@@ -31,6 +31,8 @@ export interface Packet {
   readonly from: number;
   readonly to: number;
   readonly payloadBytes: number;
+  /** The TCP source and destination ports, as one number. */
+  readonly ports: number;
 }
 
 /**
@@ -53,7 +55,13 @@ export function redirect(frame: Buffer): Packet | undefined {
   frame[ETHERNET_OFFSET + 11] = 2;
   writeChecksum(frame, tcpOffset);
   const payloadBytes = frame.length - tcpOffset - 4 * (frame[tcpOffset + 12]! >> 4);
-  return { subnet: frame[IP_OFFSET + 18]!, from: frame[IP_OFFSET + 15]!, to, payloadBytes };
+  return {
+    subnet: frame[IP_OFFSET + 18]!,
+    from: frame[IP_OFFSET + 15]!,
+    to,
+    payloadBytes,
+    ports: frame.readUInt32BE(tcpOffset),
+  };
 }
 
 /** The sender leaves TCP's checksum to its network card, and a virtual one computes none. Source: RFC 9293, 3.1. */
