@@ -3,6 +3,7 @@
  * a search for old keys, and `snapshot save`. Each `refused...` function returns an error's text, or undefined if etcd accepts.
  */
 
+import type { Simulator } from '../../engine/index.js';
 import {
   CLIENT_ERRORS,
   type ClientFrame,
@@ -100,10 +101,14 @@ export const DIAL_TIMEOUT_US = 2_000_000;
 
 /** `etcdctl snapshot save`, run on the host `on`. @param done gets the error, if there is one */
 export function saveSnapshot(
-  network: NetworkApi,
+  { simulator, network }: { readonly simulator: Simulator; readonly network: NetworkApi },
   { member, on }: { readonly member: Member; readonly on: string },
   done: (error?: string) => void,
 ): void {
+  const deadlineUs = simulator.nowUs + DIAL_TIMEOUT_US;
+  // The kernel accepts the connection of a member that hangs or is catching up, but the dial also needs the member's own answer.
+  const isSilent = (): boolean =>
+    member.process?.decisions.isBackedUpLikeEtcd === true && member.process.parts.server.isHolding;
   network.dial<ClientFrame, ServerFrame>({
     from: on,
     to: member.address.host,
@@ -119,6 +124,12 @@ export function saveSnapshot(
         done();
       };
       end.onClose = () => done(CLIENT_ERRORS.transportClosing.text);
+      const giveUp = (): void => {
+        if (!end.open || !isSilent()) return;
+        end.close();
+        done(CLIENT_ERRORS.deadlineExceeded.text);
+      };
+      if (isSilent()) simulator.scheduleAt(Math.max(deadlineUs, simulator.nowUs), giveUp, undefined);
     },
     failed: () => done(CLIENT_ERRORS.deadlineExceeded.text),
   });

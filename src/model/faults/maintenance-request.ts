@@ -19,7 +19,12 @@ interface MaintenanceRequest {
   readonly isAppliedAt: (member: Member) => boolean;
 }
 
-/** The error of an operator's request to a member that is down or is a learner; undefined for any other member. */
+/**
+ * The error of an operator's request to a member that is down or is a learner; undefined for any other member.
+ *
+ * Model: a member that is still catching up carries out an operator's request at once, except for a backup. A real member holds the
+ * request until it serves clients.
+ */
 export function refusedByRecipient(member: Member): string | undefined {
   if (!member.up) return CONNECTION_REFUSED;
   return refusesOperators(member) ? ETCD_ERRORS.notForLearner.text : undefined;

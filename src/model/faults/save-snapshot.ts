@@ -23,17 +23,17 @@ export const saveSnapshot = fault({
     mark: 'is saved',
     endMark: 'backup done',
   },
-  inject({ network, members, clientHosts, finished, refused, track }, target) {
+  inject({ simulator, network, members, clientHosts, finished, refused, track }, target) {
     const on = backupHost(target.address.host, {
       clientHosts,
       members: members.map(({ address, up }) => ({ host: address.host, isUp: up })),
-      canCall: (from, to) => !target.process?.decisions.isBackedUpFromReachableHost || network.canCall(from, to),
+      canCall: (from, to) => !target.process?.decisions.isBackedUpLikeEtcd || network.canCall(from, to),
     });
     const { maintenance } = target;
     const begunBefore = maintenance?.snapshotsBegun;
     const hasBegun = (): boolean => maintenance?.snapshotsBegun !== begunBefore;
     track?.({ hasBegun });
-    save(network, { member: target, on }, (error) => {
+    save({ simulator, network }, { member: target, on }, (error) => {
       if (error === undefined) finished?.();
       // A transfer that breaks off was not refused. It stays unfinished.
       else if (!hasBegun()) refused?.(error);

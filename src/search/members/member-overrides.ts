@@ -17,7 +17,7 @@ const WITHOUT_LATER_CORRECTIONS = {
   delaysSecondVoter: false,
   defragmentationWaitsForBackups: false,
   drawsSuccessor: false,
-  isBackedUpFromReachableHost: false,
+  isBackedUpLikeEtcd: false,
   refusesOperatorsAsLearner: false,
 } as const;
 

@@ -187,6 +187,7 @@ describe('a backup of m1', () => {
     ['the next member has no power', [{ action: 'power-off', target: 'm2' }], stacked],
     ['the next member is cut off', [{ action: 'partition', target: 'm2', from: 'all' }], stacked],
     ['all other machines are off', ['m2', 'm3'].map((target) => ({ action: 'power-off', target })), stacked],
+    ['m1 hangs only briefly', [{ action: 'pause', target: 'm1', for: '2s' }], zoned],
     ["the client's zone is cut off", [{ action: 'partition', target: 'b' }], zoned],
   ])('succeeds if %s', (_, faults, more) => {
     expect(isRefusedAfter(faults, more)).toBe(false);
@@ -194,6 +195,7 @@ describe('a backup of m1', () => {
 
   test.each([
     ['has crashed', { action: 'crash' }],
+    ['hangs for longer than the dial timeout', { action: 'pause', for: '3500ms' }],
     ['is cut off from all machines', { action: 'partition', from: 'all' }],
   ])('fails if m1 %s', (_, fault) => {
     for (const more of [stacked, zoned]) expect(isRefusedAfter([{ ...fault, target: 'm1' }], more)).toBe(true);
