@@ -142,17 +142,23 @@ const REMEDIES: ReadonlyMap<string, Remedy> = new Map([
   ['add-learner', 'replacement'],
 ]);
 
-/** The operations that can change the number of voters. */
-const MEMBERSHIP_CHANGES: ReadonlySet<string> = new Set(['change-members', 'add-learner']);
+/** Whether a fault can change who the voters are. */
+function changesVoters({ action, options }: FaultFile): boolean {
+  return (
+    action === 'change-members' ||
+    action === 'promote-learner' ||
+    (action === 'add-learner' && options['promote'] === true)
+  );
+}
 
 /**
- * Faults that disable a member until the end of the run, in injection order. Those after the first membership change are left out,
+ * Faults that disable a member until the end of the run, in injection order. Those after the first change of the voters are left out,
  * since only the run can tell who the voters are by then. Its verdict reports a lost quorum.
  */
 function lastingFaults({ file, choices }: CheckContext): readonly { readonly fault: FaultFile; readonly i: number }[] {
   const end = file.stop?.afterUs ?? Number.POSITIVE_INFINITY;
   const start = (fault: FaultFile) => fault.at?.minUs ?? fault.everyUs ?? 0;
-  const changes = (file.faults ?? []).filter((fault) => fault !== undefined && MEMBERSHIP_CHANGES.has(fault.action));
+  const changes = (file.faults ?? []).filter((fault) => fault !== undefined && changesVoters(fault));
   const firstChange = Math.min(...changes.map((fault) => start(fault!)));
   const mayEnd = (fault: FaultFile, later: FaultFile): boolean => {
     const remedy = REMEDIES.get(later.action);

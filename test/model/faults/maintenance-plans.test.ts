@@ -216,8 +216,13 @@ describe('a plan that switches off two of three founders for good', () => {
     expect([value('no_writes'), notInjected]).toEqual([0, undefined]);
   });
 
-  test('is refused if it does so before any membership change', () => {
-    const faults = [crash('1s', 'm2'), crash('2s', 'm3'), join('3s', 'm4')];
+  test.each([
+    ['before any membership change', [crash('1s', 'm2'), crash('2s', 'm3'), join('3s', 'm4')]],
+    [
+      'beside a learner that is never promoted',
+      [{ ...join('1s', 'm4'), promote: false }, crash('3s', 'm2'), crash('3s', 'm3')],
+    ],
+  ])('is refused if it does so %s', (_, faults) => {
     expect(() => runPlan(faults, { cluster: { members } })).toThrow('unreachable quorum');
   });
 });
