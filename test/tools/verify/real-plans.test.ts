@@ -126,6 +126,18 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(read('trial-1/m4.log')).toContain('permanently removed');
   });
 
+  it('waits for a member that hangs, instead of reporting a refusal', async () => {
+    const faults = [
+      { at: '200ms', action: 'pause', target: 'm3', for: '6s' },
+      { at: '300ms', action: 'compact', target: 'm3' },
+      { at: '300ms', action: 'delete-keys', target: 'm3' },
+    ];
+    const plan = { cluster: { leader: 'm1' }, workload: LOAD, faults, stop: { after: '7s' } };
+    const { outcomes, timeOf } = await rehearse(plan, 'loopback');
+    expect(timeOf(/fails/)).toBeUndefined();
+    expect(outcomes).toHaveLength(2);
+  });
+
   it('leaves nothing behind after kill -9 while a member joins', async () => {
     const faults = [{ at: '100ms', action: 'add-learner', target: 'm2', promote: true }];
     const plan = { cluster: { members: ['m1', spare('m2')] }, workload: LOAD, faults };

@@ -37,7 +37,7 @@ export const MAINTENANCE_OPERATIONS: readonly RealFault[] = [
   }),
   realFault(defragmentAll, defragmentEach),
   realFault(compact, async (env, target) => {
-    const revision = Number((await target.ask('Status')).header.revision);
+    const revision = Number((await target.ask('Status', {}, OPERATION_TIMEOUT_US)).header.revision);
     await requestThroughLog(env, {
       send: () => target.ask('Compact', { revision, physical: true }, OPERATION_TIMEOUT_US),
       async isAppliedAt(member) {
@@ -95,8 +95,9 @@ async function deletePrefix(env: RealFaultEnv, target: RealMember, prefix: strin
   const range = { key: prefix, rangeEnd: prefixRangeEnd(prefix) };
   const request: Request = { kind: 'delete-range', ...range };
   // Clients may write under the prefix again, so only the keys that were created before the request count.
-  const { header, kvs } = await target.ask('Range', { ...range, limit: 1, keysOnly: true, serializable: true });
-  const oldKeys = { ...range, maxCreateRevision: header.revision, limit: 1, keysOnly: true, serializable: true };
+  const firstKey = { ...range, limit: 1, keysOnly: true, serializable: true };
+  const { header, kvs } = await target.ask('Range', firstKey, OPERATION_TIMEOUT_US);
+  const oldKeys = { ...firstKey, maxCreateRevision: header.revision };
   await requestThroughLog(env, {
     async send() {
       const recordOutcome = env.workload.recordOperator?.(request);
