@@ -40,3 +40,13 @@ test.each([
 ])('no replication recovers within 15 s from a crash and %s', (_, faults) => {
   expect(passing([CRASH, ...faults], 4)).toEqual([]);
 });
+
+test('a cluster does not recover if a lost member puts a lossy link into its quorum', () => {
+  const scenario = resolved(LOSSY, {
+    network: '{ links: [{ from: m1, to: m3, delay: 1ms, loss: 0.5% }] }',
+    'client.endpoints': '[m1]',
+    faults: '[{ at: 2s, action: crash, target: m2 }]',
+    'stop.after': '120s',
+  });
+  expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);
+});
