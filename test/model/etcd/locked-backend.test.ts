@@ -92,7 +92,7 @@ const CALLS: Record<string, Call> = {
     }),
   ),
   backup: withCallback(({ cluster: { cluster }, locked }, done) =>
-    saveSnapshot(cluster.network, { member: locked, on: cluster.clientHosts[0]! }, done),
+    saveSnapshot(cluster, { member: locked, on: cluster.clientHosts[0]! }, done),
   ),
   'learner addition':
     ({ cluster, locked }) =>
