@@ -174,6 +174,12 @@ describe('a simulated cluster', { tags: 'long' }, () => {
     expect(causesIn(simulated({ ...settings, ...load }))[0]).toBe('busy-cpu');
   });
 
+  test('with a member that stalls is still diagnosed as that beside a few leases', () => {
+    const faults = '[{ every: 1s, action: pause, target: m3, for: 600ms }]';
+    const settings = { 'cluster.disk': 'ssd', [RATE]: '5/s', faults, 'stop.after': '40s' };
+    expect(causesIn(simulated(settings))[0]).toBe('hanging-member');
+  });
+
   test('with slow disks gets the remedies for the disks and for the leases', () => {
     const members = measuredMembers(simulated({ 'cluster.disk': disk(12), [RATE]: '40/s' }));
     expect(explanationText(explain(members), members)).toMatch(/faster fsyncs.*leases per second.*share one lease/s);

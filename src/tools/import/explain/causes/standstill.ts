@@ -8,6 +8,7 @@
 
 import { millisecondsText } from '../../../../words/duration.js';
 import { countedInDigits, percentText } from '../../../../words/number.js';
+import { NEAR_SATURATION_SHARE } from '../../facts/leases.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
 import type { CandidateCause, CauseEstimate } from './cause.js';
 import { farMemberOf } from './distance.js';
@@ -38,8 +39,8 @@ function idleMember({ members }: ClusterIndicators): Standstill | undefined {
   const working = members
     // A member that is defragmented stalls, too.
     .filter(({ defragmentation }) => defragmentation.count === 0)
-    // Commits after revocations are not 100 ms apart, so their number says nothing about the time at work.
-    .filter(({ endingLeases }) => !endingLeases?.outnumberRegularCommits)
+    // Where commits after revocations fill most of the time, the number of all commits says nothing about the time at work.
+    .filter(({ endingLeases }) => (endingLeases?.timeShare ?? 0) < NEAR_SATURATION_SHARE)
     .map((member) => ({ member, share: Math.max(member.activity, fsyncShare(member)) }))
     .sort((a, b) => a.share - b.share);
   const [idlest, secondIdlest] = working;
