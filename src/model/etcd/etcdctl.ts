@@ -118,14 +118,16 @@ export function saveSnapshot(
     opened: (end) => {
       const ask: ClientFrame = { kind: 'save-snapshot', id: 1 };
       end.send(ask, clientFrameBytes(ask));
+      let hasAnswered = false;
       end.onMessage = (frame) => {
+        hasAnswered = true;
         if (frame.kind !== 'answer-part' || !frame.isLast) return;
         end.close();
         done();
       };
       end.onClose = () => done(CLIENT_ERRORS.transportClosing.text);
       const giveUp = (): void => {
-        if (!end.open || !isSilent()) return;
+        if (hasAnswered || !end.open || !isSilent()) return;
         end.close();
         done(CLIENT_ERRORS.deadlineExceeded.text);
       };

@@ -193,6 +193,13 @@ describe('a backup of m1', () => {
     expect(isRefusedAfter(faults, more)).toBe(false);
   });
 
+  test('goes on if m1 has answered, and hangs again when the dial would time out', () => {
+    const pauses = { at: '1900ms', every: '1s', action: 'pause', target: 'm1', for: '200ms' };
+    const slow = { cluster: { prefill: { size: '5MB', keys: 500 } }, network: { members: { 'line-rate': '10Mbit' } } };
+    const { timeline } = runPlan([pauses, { at: '2s', action: 'save-snapshot', target: 'm1' }], slow);
+    expect(timeline).toContain('end of save-snapshot');
+  });
+
   test.each([
     ['has crashed', { action: 'crash' }],
     ['hangs for longer than the dial timeout', { action: 'pause', for: '3500ms' }],
