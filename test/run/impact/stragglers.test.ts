@@ -43,7 +43,8 @@ test.each([
 
 test('a cluster does not recover if a lost member puts a lossy link into its quorum', () => {
   const scenario = resolved(LOSSY, {
-    network: '{ links: [{ from: m1, to: m3, delay: 1ms, loss: 0.5% }] }',
+    network:
+      '{ members: { egress: { delay: 1ms, loss: 0.02% } }, links: [{ from: m1, to: m3, delay: 1ms, loss: 0.5% }] }',
     'client.endpoints': '[m1]',
     faults: '[{ at: 2s, action: crash, target: m2 }]',
     'stop.after': '120s',
