@@ -52,9 +52,10 @@ export function refusedChange(
   return change === 'add-learner' ? (refusal ?? refusedLearner(asked, id)) : refusal;
 }
 
-/** Whether a running member is a learner, and so serves no request of an operator except a backup. Source: etcd, v3rpc/interceptor.go. */
-export function refusesOperators({ role, process }: Member): boolean {
-  return role === 'learner' && process!.decisions.refusesOperatorsAsLearner;
+/** etcd's error if a running member is a learner, which serves no request of an operator except a backup. Source: v3rpc/interceptor.go. */
+export function refusedAsLearner({ role, process }: Member): string | undefined {
+  const refuses = role === 'learner' && process!.decisions.refusesOperatorsAsLearner;
+  return refuses ? ETCD_ERRORS.notForLearner.text : undefined;
 }
 
 /** etcd's error if the leader refuses `move-leader`. */

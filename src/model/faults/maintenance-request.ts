@@ -6,8 +6,7 @@
  * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
  */
 
-import { ETCD_ERRORS } from '../api/index.js';
-import { ALREADY_COMPACTED, refusesOperators } from '../etcd/etcdctl.js';
+import { ALREADY_COMPACTED, refusedAsLearner } from '../etcd/etcdctl.js';
 import type { Member } from '../etcd/index.js';
 import type { Answered, Maintenance } from '../etcd/maintenance.js';
 import { mostAdvanced } from './cluster-state.js';
@@ -26,8 +25,7 @@ interface MaintenanceRequest {
  * request until it serves clients.
  */
 export function refusedByRecipient(member: Member): string | undefined {
-  if (!member.up) return CONNECTION_REFUSED;
-  return refusesOperators(member) ? ETCD_ERRORS.notForLearner.text : undefined;
+  return member.up ? refusedAsLearner(member) : CONNECTION_REFUSED;
 }
 
 export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppliedAt }: MaintenanceRequest): void {
