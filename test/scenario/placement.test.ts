@@ -45,7 +45,7 @@ describe.each(ORDERS)('with members listed in the order %s', (order) => {
       const named = (pattern: RegExp): string[] =>
         result.timeline.flatMap(({ text }) => pattern.exec(text)?.[1] ?? []).sort();
       expect(down.sort()).toEqual(members);
-      expect(named(/^power-off (\w+)/)).toEqual(members);
+      expect(named(/^power-off zone \w+ \((\w+)\)/)).toEqual(members);
       const later = history.filter((operation) => operation.invokedUs > startUs + 1e6);
       const isSilent = (name: string): boolean => !later.some(({ client }) => client.startsWith(name));
       expect(['apiserver1', 'apiserver2'].filter(isSilent)).toEqual(apiservers);
