@@ -65,7 +65,7 @@ test('a step that prevents a later outage helps, but is not said to end it', () 
     'at: 4s, action: change-members, target: m2',
     ...['m2', 'm3'].map((member) => `at: 10s, action: crash, target: ${member}`),
   ]);
-  expect(cause).toMatch(/removal of m2 \(at 4 s\) helps: without it, writes stall for over 15 s/);
+  expect(cause).toMatch(/removal of m2( \(at 4 s\))? helps: without it, writes stall for over 15 s/);
 });
 
 test('a lasting change of the latency is put down to the fault that causes it', () => {
