@@ -3,9 +3,10 @@
  * trials ran on a busy machine, so their latencies and the durations of the steps are not compared.
  */
 
+import { readFileSync } from 'node:fs';
 import { groupBy } from '../../../engine/index.js';
 import { mean } from '../../../run/statistics/statistics.js';
-import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.js';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { average } from '../results.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
@@ -55,7 +56,9 @@ function rowsOf(plan: Plan, trials: readonly Trial[]): { readonly runs: Runs; re
 }
 
 const trialsByPlan = groupBy(measurements<Trial>('maintenance/trials', RAW_MEASUREMENTS), ({ plan }) => plan);
-const rows = yamlData<readonly Plan[]>('maintenance/plans')().map((plan) => rowsOf(plan, trialsByPlan.get(plan.name)!));
+// The plans are JSON, since every program that imports the library would wait for the YAML parser.
+const plans: readonly Plan[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}maintenance/plans.json`, 'utf8'));
+const rows = plans.map((plan) => rowsOf(plan, trialsByPlan.get(plan.name)!));
 
 /** Source: measurements/maintenance/, means of two or three trials of each plan. */
 export const maintenance: Suite = {
