@@ -22,6 +22,8 @@ import {
   type ExperimentRunner,
   FIRST_SEEDS,
   type Investigation,
+  NO_FAULTS,
+  OWN_SEED,
   type Subset,
   without,
 } from './experiment-runner.js';
@@ -41,9 +43,6 @@ export interface DamageOrigin {
   /** The number of seeds that were tried. */
   readonly seeds: number;
 }
-
-const OWN_SEED = 0;
-const NO_FAULTS: Subset = [];
 
 /** With up to this many faults, all subsets are tried. */
 const MAX_EXHAUSTIVE = 6;

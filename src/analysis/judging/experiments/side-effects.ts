@@ -28,15 +28,14 @@ import {
   type ExperimentRunner,
   FIRST_SEEDS,
   type Investigation,
+  NO_FAULTS,
   OverBudget,
+  OWN_SEED,
   type Subset,
   without,
 } from './experiment-runner.js';
 import { wasLatencyRaised } from './step-latency.js';
 import { isWaitUnfinished, waitsOf } from './waits.js';
-
-const OWN_SEED = 0;
-const NO_FAULTS: Subset = [];
 
 /** A fault that caused none of the run's damages is harmless if `alone` and `adds` are unset. */
 export interface SideEffects {
