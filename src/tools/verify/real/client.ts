@@ -48,8 +48,8 @@ export class RealProgram {
   readonly setUp = new SetUpWatch(CLOCK);
   private parts: ProgramParts;
   private readonly policy: PickerPolicy;
-  /** Each channel, with the function that makes its parts for the current endpoints. */
-  private readonly channels = new Map<Channel, () => ChannelParts>();
+  /** Each channel, with the name of its client. */
+  private readonly channels = new Map<Channel, string>();
   /** For the balancer's status polls, by endpoint. */
   private readonly probes = new Map<string, Channel>();
   /** For watches and keep-alives, by endpoint. */
@@ -92,9 +92,8 @@ export class RealProgram {
 
   /** Opens a channel. Its calls wait until one of its connections is ready. */
   dial(name: string): Channel {
-    const partsOf = (): ChannelParts => this.channelParts(name);
-    const channel = new Channel(partsOf());
-    this.channels.set(channel, partsOf);
+    const channel = new Channel(this.channelParts(name));
+    this.channels.set(channel, name);
     channel.connect();
     return channel;
   }
@@ -109,7 +108,7 @@ export class RealProgram {
     this.parts = { ...this.parts, endpoints };
     this.shared = undefined;
     this.probes.clear();
-    const closings = [...this.channels].map(([channel, partsOf]) => channel.reopen(partsOf()));
+    const closings = [...this.channels].map(([channel, name]) => channel.reopen(this.channelParts(name)));
     return () => {
       for (const probe of probes) probe.close();
       for (const close of closings) close();

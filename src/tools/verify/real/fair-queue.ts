@@ -1,8 +1,8 @@
 /*
  * Lets the packets of small requests overtake a bulk transfer inside the *packet switch*, the process that emulates a trial's network.
  *
- * The switch forwards only some tens of thousands of packets per second. A backup or a snapshot sends thousands at once, and in a single
- * queue they would delay all other traffic by tens of milliseconds, which the scenario's network does not. So each *flow* (one direction
+ * The switch forwards one packet at a time. A backup or a snapshot sends a whole TCP window at once, and in a single
+ * queue those packets would delay all other traffic, which the scenario's network does not. So each *flow* (one direction
  * of a TCP connection) has its own queue, and the flows take turns. The packets of one flow keep their order.
  */
 
