@@ -170,6 +170,12 @@ test('a column that only the first row has chosen causes a warning', () => {
   });
 });
 
+test('a short first row below "max rtt", which may be one heading or two, causes a warning', () => {
+  expect(importTable('from to max rtt\nm1 m2 30\nm1 m3 50 2\nm2 m3 40 3').warnings).toEqual([
+    expect.stringContaining('the column whose first value is 30, but another column may hold them'),
+  ]);
+});
+
 test.each(['time', 'min'])('the column %s is read if the column of RTTs is empty', (heading) => {
   expect(importTable(pairList(`from,to,${heading},rtt`, ['30,', '50,', '40,'])).rttsMs).toEqual(RTTS);
 });

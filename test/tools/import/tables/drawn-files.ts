@@ -86,12 +86,12 @@ function filesOf(drawn: Choices): DrawnFiles {
   // Between single spaces, a blank and a number look like a padded RTT if another RTT has one digit more.
   const afterBlank = drawn.layout.includes('pairs') ? drawn.others[drawn.rttPosition]?.cell(0) : undefined;
   const looksPadded = drawn.style === 'single spaces' && rttsMs.some((ms) => `${ms}`.length - 1 === afterBlank?.length);
-  // Likewise, short rows below "hosts_up rtt" look like those without a note below "Measured RTT".
+  // Likewise, short rows below "hosts_up rtt" or "max rtt" look like those without a note below "Measured RTT" or "Max RTT".
   const looksLikeNotes =
     drawn.style === 'single spaces' &&
     drawn.layout.includes('pairs') &&
     afterBlank === undefined &&
-    drawn.others.some(({ isCandidate }) => isCandidate);
+    drawn.others.some((other) => other.isCandidate || other.heading === 'max');
   const missing = (looksPadded || looksLikeNotes) && drawn.missing === '' ? '-' : drawn.missing;
   const cell = (a: number, b: number): string => (a === b ? drawn.diagonal : `${rttMs(a, b) || missing}`);
 
