@@ -41,12 +41,12 @@ test.each([
   expect(passing([CRASH, ...faults], 4)).toEqual([]);
 });
 
-test('a cluster does not recover if a lost member puts a lossy link into its quorum', () => {
+test.each(['crash', 'change-members'])('no recovery is seen if %s puts a lossy link into the quorum', (action) => {
   const scenario = resolved(LOSSY, {
     network:
       '{ members: { egress: { delay: 1ms, loss: 0.02% } }, links: [{ from: m1, to: m3, delay: 1ms, loss: 0.5% }] }',
     'client.endpoints': '[m1]',
-    faults: '[{ at: 2s, action: crash, target: m2 }]',
+    faults: `[{ at: 6s, action: ${action}, target: m2 }]`,
     'stop.after': '120s',
   });
   expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);
