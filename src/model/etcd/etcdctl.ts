@@ -107,9 +107,6 @@ export function saveSnapshot(
   done: (error?: string) => void,
 ): void {
   const deadlineUs = simulator.nowUs + DIAL_TIMEOUT_US;
-  // The kernel accepts the connection of a member that hangs or is catching up, but the dial also needs the member's own answer.
-  const isSilent = (): boolean =>
-    member.process?.decisions.isBackedUpLikeEtcd === true && member.process.parts.server.isHolding;
   network.dial<ClientFrame, ServerFrame>({
     from: on,
     to: member.address.host,
@@ -119,16 +116,22 @@ export function saveSnapshot(
     opened: (end) => {
       const ask: ClientFrame = { kind: 'save-snapshot', id: 1 };
       end.send(ask, clientFrameBytes(ask));
-      let hasAnswered = false;
       end.onMessage = (frame) => {
-        hasAnswered = true;
         if (frame.kind !== 'answer-part' || !frame.isLast) return;
         end.close();
         done();
       };
       end.onClose = () => done(CLIENT_ERRORS.transportClosing.text);
+
+      // The kernel accepts the connection of a member that hangs or is catching up, but the dial also needs the member's own answer.
+      const { process, maintenance } = member;
+      const begunBefore = maintenance?.snapshotsBegun;
+      const isSilent = (): boolean =>
+        process?.decisions.isBackedUpLikeEtcd === true &&
+        process.parts.server.isHolding &&
+        maintenance?.snapshotsBegun === begunBefore;
       const giveUp = (): void => {
-        if (hasAnswered || !end.open || !isSilent()) return;
+        if (!end.open || !isSilent()) return;
         end.close();
         done(CLIENT_ERRORS.deadlineExceeded.text);
       };

@@ -200,6 +200,25 @@ describe('a backup of m1', () => {
     expect(timeline).toContain('end of save-snapshot');
   });
 
+  test('goes on if m1 has accepted it, and hangs again before its slow disk lets it send anything', () => {
+    const { timeline } = runPlan([
+      { at: '1s', action: 'slow-disk', target: 'm1', extra: '1s', for: '4s' },
+      { at: '1900ms', action: 'pause', target: 'm1', for: '200ms' },
+      { at: '2s', action: 'save-snapshot', target: 'm1' },
+      { at: '3900ms', action: 'pause', target: 'm1', for: '200ms' },
+    ]);
+    expect(timeline).toContain('end of save-snapshot');
+  });
+
+  test('is refused if m1 hangs, and loses power during the dial', () => {
+    const { timeline } = runPlan([
+      { at: '1s', action: 'pause', target: 'm1' },
+      { at: '2s', action: 'save-snapshot', target: 'm1' },
+      { at: '3s', action: 'power-off', target: 'm1' },
+    ]);
+    expect(timeline).toContain('context deadline exceeded');
+  });
+
   test.each([
     ['has crashed', { action: 'crash' }],
     ['hangs for longer than the dial timeout', { action: 'pause', for: '3500ms' }],
