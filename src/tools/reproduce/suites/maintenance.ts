@@ -56,7 +56,7 @@ function rowsOf(plan: Plan, trials: readonly Trial[]): { readonly runs: Runs; re
 }
 
 const trialsByPlan = groupBy(measurements<Trial>('maintenance/trials', RAW_MEASUREMENTS), ({ plan }) => plan);
-// The plans are JSON, since every program that imports the library would wait for the YAML parser.
+// Importing the library reads this file, so it is JSON, which is faster to parse than YAML.
 const plans: readonly Plan[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}maintenance/plans.json`, 'utf8'));
 const rows = plans.map((plan) => rowsOf(plan, trialsByPlan.get(plan.name)!));
 
