@@ -30,7 +30,7 @@ import { slowDisk } from './slow-disk.js';
 import { stop } from './stop.js';
 import { tornWrite } from './torn-write.js';
 
-export { isListed } from './cluster-state.js';
+export { isListed, mostAdvanced } from './cluster-state.js';
 export type { FaultConfig, FaultTarget } from './config.js';
 export { disablesMember, type FaultEffect, isFaultEffect } from './effect.js';
 export type { FaultEvent, Injection } from './events.js';

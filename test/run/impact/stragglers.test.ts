@@ -51,3 +51,18 @@ test.each(['crash', 'change-members'])('no recovery is seen if %s puts a lossy l
   });
   expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);
 });
+
+test('no recovery is seen if a promoted learner puts a lossy link into the quorum', () => {
+  const scenario = resolved(LOSSY, {
+    'cluster.members': '[m1, m2, m3, { name: m4, spare: true }]',
+    network: '{ links: [{ from: m1, to: m3, delay: 1ms, loss: 0.5% }, { from: m1, to: m4, delay: 40ms }] }',
+    'client.endpoints': '[m1]',
+    faults: '[{ at: 6s, action: add-learner, target: m4, promote: true }]',
+    'stop.after': '120s',
+  });
+  expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);
+});
+
+test('a lossy cluster recovers from a replacement, which leaves it with the same voters', () => {
+  expect(passing(['{ at: 6s, action: replace-member, target: m3 }'], 4)).toEqual(range(4));
+});
