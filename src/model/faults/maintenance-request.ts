@@ -21,8 +21,8 @@ interface MaintenanceRequest {
 /**
  * The error of an operator's request to a member that is down or is a learner; undefined for any other member.
  *
- * Model: a member that is still catching up carries out an operator's request at once, except for a backup. A real member holds the
- * request until it serves clients.
+ * Model: a member that is still catching up carries out an operator's requests at once; only a backup waits. A real member holds all
+ * of them until it serves clients.
  */
 export function refusedByRecipient(member: Member): string | undefined {
   return member.up ? refusedAsLearner(member) : CONNECTION_REFUSED;

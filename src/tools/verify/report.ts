@@ -90,7 +90,7 @@ function stepSections(comparison: TrialComparison): readonly ReportSection[] {
     head: head.map((text) => ({ text, look: 'text' }) as const),
     rows: rows.map((cells, i) => ({ cells: cells.map((text) => ({ text, look: lookOf(i) }) as const) })),
   };
-  const reason = 'A step disagrees if it ends on real etcd as it does in no simulated run.';
+  const reason = 'A step disagrees if its real outcome occurs in none of the simulated runs.';
   return [{ question: ['What became of each step?'], answer: '', reason, figure: undefined, table, notes: [] }];
 }
 
