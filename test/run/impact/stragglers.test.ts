@@ -63,6 +63,12 @@ test('no recovery is seen if a promoted learner puts a lossy link into the quoru
   expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);
 });
 
-test('a lossy cluster recovers from a replacement, which leaves it with the same voters', () => {
-  expect(passing(['{ at: 6s, action: replace-member, target: m3 }'], 4)).toEqual(range(4));
+test.each([
+  ['one step', ['{ at: 6s, action: replace-member, target: m3 }']],
+  [
+    'two steps',
+    ['{ at: 3s, action: change-members, target: m3 }', '{ at: 6s, action: add-learner, target: m3, promote: true }'],
+  ],
+])('a lossy cluster recovers from a replacement in %s, which leaves it with the same voters', (_, faults) => {
+  expect(passing(faults, 6)).toEqual(range(6));
 });
