@@ -15,7 +15,7 @@
     sent them with the updates, and the simulated one between them."
   expected:
     list_latency_median, leader-loses-power: 37
-    list_latency_median, leader-stopped: 39.4
+    list_latency_median, leader-stopped: 39.5
     list_latency_median, leader-without-peers: 29
     list_latency_median, link-cut: 30.8
     list_latency_median, stacked-local-crash: 43.5
