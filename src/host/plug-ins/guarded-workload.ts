@@ -31,7 +31,7 @@ import type { Guard } from './guard.js';
 export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {
     ...workload,
-    // A plug-in for an earlier release may use the name `existingKeys` for data of its own, so only a function counts.
+    // A plug-in may use the name `existingKeys` for data of its own, so only a function counts.
     existingKeys: (options, prefilled) =>
       typeof workload.existingKeys === 'function'
         ? guard.run('start', () => workload.existingKeys!(options, prefilled))
@@ -61,7 +61,7 @@ export function guardedWorkload(workload: Workload, guard: Guard): Workload {
 
 /**
  * Checks the options with which a plug-in reports a metric. `meaning` says whether lower or higher values are better. An invalid
- * `meaning` is dropped with a warning instead of an error, since earlier releases accepted it.
+ * `meaning` is dropped with a warning instead of an error because the metric's value is still right.
  */
 function metricOptionsCheck(note: (text: string) => void): ArgumentCheck {
   let hasWarned = false;
