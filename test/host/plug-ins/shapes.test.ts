@@ -1,13 +1,18 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/index.js';
+import { type FaultDefinition, parseScenario, runScenario } from '../../../src/index.js';
 
 const CRASH = 'name: x\nworkload: { kind: idle }\nfaults: [{ at: 1s, action: crash, target: m2 }]\nstop: { after: 2s }';
 
-const invariantWith = (members) => ({ property: 'Mine', meaning: 'holds', start: () => ({ after() {} }), ...members });
+const invariantWith = (members: object) => ({
+  property: 'Mine',
+  meaning: 'holds',
+  start: () => ({ after() {} }),
+  ...members,
+});
 
 test('an invariant gets each event once and under its documented name, whatever words its code contains', () => {
-  const kinds = [];
-  const after = ({ kind }) => {
+  const kinds: string[] = [];
+  const after = ({ kind }: { kind: string }) => {
     const fault = { kind: 'crash' };
     if (fault.kind === 'crash') kinds.push(kind);
   };
@@ -27,8 +32,8 @@ test('a fault may be an instance of a class', () => {
   class Hang {
     name = 'hang';
     summary = 'pauses a member';
-    targets = [];
-    inject(_env, target) {
+    targets: string[] = [];
+    inject(...[, target]: Parameters<FaultDefinition['inject']>) {
       this.targets.push(target.name);
       return target.disturb({ isPaused: true });
     }
