@@ -1,4 +1,5 @@
 import { flag, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
+import { withoutCredentials } from '../log/credentials.js';
 import { type ListedMember, type MemberStatus, unnamedMember } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
@@ -47,9 +48,9 @@ function withoutFailures(text: string): string {
 }
 
 export function failedEndpoints(text: string, source: string): readonly ListedMember[] {
-  return [...new Map([...text.matchAll(FAILED)].map(([, endpoint, failure]) => [endpoint!, failure!]))].map(
-    ([endpoint, failure]) => ({ ...unnamedMember(source, endpoint), failure }),
-  );
+  return [
+    ...new Map([...text.matchAll(FAILED)].map(([, endpoint, failure]) => [endpoint!, withoutCredentials(failure!)])),
+  ].map(([endpoint, failure]) => ({ ...unnamedMember(source, endpoint), failure }));
 }
 
 export function memberStatusOf(source: string, endpoint: string, answer: StatusResponse): MemberStatus {

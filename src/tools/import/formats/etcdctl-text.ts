@@ -3,6 +3,7 @@
  * Each layout (`-w table`, `simple`, `fields`) is first reduced to rows. A row's columns then show which command printed it.
  */
 
+import { withoutCredentials } from '../log/credentials.js';
 import { durationSec } from '../log/lines.js';
 import { isPrompt } from '../log/prefixes.js';
 import { listedAs, type ParsedInput } from '../parsed-input.js';
@@ -51,7 +52,7 @@ function parseRow(row: Row, source: string, leaderId = ''): ParsedInput | undefi
   const isLearner = row['islearner'] === 'true';
   if (alarm !== undefined) return { kind: 'alarm', source, name: alarm };
   if (health !== undefined) {
-    const failure = health === 'true' ? undefined : `${row['error'] || 'unhealthy'}${errors}`;
+    const failure = health === 'true' ? undefined : withoutCredentials(`${row['error'] || 'unhealthy'}${errors}`);
     return { kind: 'endpoint-health', source, endpoint, tookSec: durationSec(row['took']), failure };
   }
   if (endpoint === '' && name !== undefined && 'status' in row) {

@@ -8,6 +8,7 @@
 
 import { basename } from 'node:path';
 import { idsOf, settledIn } from '../log/configurations.js';
+import { withoutCredentials } from '../log/credentials.js';
 import { requireHeapRoom } from '../log/heap.js';
 import { type LogLine, logLines } from '../log/lines.js';
 import { clusterOf, meaningOf, wordsOf, writerOf } from '../log/messages.js';
@@ -194,7 +195,7 @@ class LineSorter {
         atSec,
         source: this.source,
         line: line.number,
-        message: wordsOf(line),
+        message: withoutCredentials(wordsOf(line)),
         isFatal: line.level === 'fatal',
         damage,
         ...meaning,
