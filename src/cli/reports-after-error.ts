@@ -3,14 +3,15 @@
  * gets to write them, so a CI server would otherwise show the passing reports of an earlier command.
  */
 
-import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { junitXml } from '../report/junit.js';
 import { EXIT, explain } from './failure.js';
-import { checkOutFile, makeFolder } from './out-files.js';
+import { checkWritable, makeFolder } from './out-files.js';
 import { printStderr } from './output.js';
-import { statIfExists, writeWhole } from './whole-file.js';
+import { REPORT_FILE } from './report-file.js';
+import { isDisposable, JUNIT_FILE, writeSingleFile } from './single-file.js';
+import { statIfExists } from './whole-file.js';
 
 export interface FailedCommand {
   readonly args: readonly string[];
@@ -30,9 +31,6 @@ const TEST_NAMES: Readonly<Record<number, string>> = {
   [EXIT.ourBug]: 'internal error',
 };
 
-/** The root element of a JUnit file, after any byte order mark, XML declaration and comments. */
-const JUNIT_START = /^\s*(?:(?:<\?[^>]*>|<!--(?:(?!-->).)*-->)\s*)*<testsuites?[\s/>]/s;
-
 /** Writes the error into the JUnit file, and warns of an outdated HTML report. It throws nothing. */
 export async function updateReportsAfter(command: FailedCommand): Promise<void> {
   const { junit, report, out } = outputPaths(command.args);
@@ -45,7 +43,8 @@ export async function updateReportsAfter(command: FailedCommand): Promise<void> 
   }
   if (report === undefined) return;
   const earlier = await statIfExists(report).catch(() => undefined);
-  if (earlier?.isFile() && earlier.size > 0 && Math.floor(earlier.mtimeMs) <= command.startedMs)
+  const isOld = earlier?.isFile() && earlier.size > 0 && Math.floor(earlier.mtimeMs) <= command.startedMs;
+  if (isOld && (await isDisposable(REPORT_FILE, report).catch(() => false)))
     printStderr(`warning: ${report} was not updated`);
 }
 
@@ -62,7 +61,7 @@ async function writeFailure(
   { file, out }: { readonly file: string; readonly out: string | undefined },
 ): Promise<void> {
   const { exitCode, text } = command;
-  await checkOutFile('--junit', file, out);
+  await checkWritable('--junit', file, out);
   // A violated invariant is the result of a valid command. After an error, the path itself may be a slip, as in `run --junit my.yaml`.
   if (exitCode !== EXIT.checkFailed && !(await isMeantForJunit(file, command))) return;
 
@@ -70,17 +69,14 @@ async function writeFailure(
   const test = { name: TEST_NAMES[exitCode]!, skipped: undefined, failure };
   // The file may lie in the folder of `--out`, which the command has not created yet.
   await makeFolder(dirname(file));
-  await writeWhole(file, junitXml([{ name: 'etcdsim', cases: [test] }]));
+  await writeSingleFile(JUNIT_FILE, file, junitXml([{ name: 'etcdsim', cases: [test] }]));
   printStderr(`written: ${file}`);
 }
 
-/** Whether a file is new, or holds JUnit XML already. */
+/** Whether a file is new, or is an earlier JUnit report. */
 async function isMeantForJunit(file: string, { isFromParser }: FailedCommand): Promise<boolean> {
   const existing = await statIfExists(file);
   // After `run --junit hello`, a new file named hello would hide the built-in scenario.
   if (existing === undefined) return !isFromParser || file.endsWith('.xml');
-  if (!existing.isFile()) return false;
-  const handle = await open(file);
-  const { buffer, bytesRead } = await handle.read().finally(() => handle.close());
-  return JUNIT_START.test(buffer.toString('utf8', 0, bytesRead));
+  return existing.isFile() && existing.size > 0 && (await isDisposable(JUNIT_FILE, file));
 }

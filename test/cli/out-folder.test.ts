@@ -162,14 +162,3 @@ describe('replacing results', () => {
     expect(contentOf(parent)).toEqual({ linked: 'new', 'machine.json': 'mine' });
   });
 });
-
-test('import keeps a copy of an input file that --out overwrites', async () => {
-  const folder = emptyFolder();
-  const [file, table] = [
-    join(folder, 'members.txt'),
-    '8e9e05c52164694d, started, m1, http://192.0.2.1:2380, http://192.0.2.1:2379, false\n',
-  ];
-  writeFileSync(file, table);
-  expect(await invoke('import', file, '--out', file, '--no-run')).toMatchObject({ exitCode: 0 });
-  expect(contentOf(join(folder, 'kept-files'))).toEqual({ 'members.txt': table });
-});

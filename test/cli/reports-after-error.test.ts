@@ -1,9 +1,12 @@
 import { existsSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { junitXml } from '../../src/report/junit.js';
 import { emptyFolder, inFolder, invoke } from './invoke.js';
 
-const PASSING = '\uFEFF<?xml version="1.0"?>\r\n<!-- earlier -->\r\n<testsuites tests="1" failures="0"></testsuites>';
+const PASSING = junitXml([
+  { name: 'earlier', cases: [{ name: 'errors = 0', skipped: undefined, failure: undefined }] },
+]);
 
 describe('after an error with exit code 2', () => {
   test.each([
@@ -47,9 +50,10 @@ describe('after an error with exit code 2', () => {
     const file = join(emptyFolder(), 'report.html');
     const run = () => invoke('run', 'hello', '--set', 'leader=m9', '--report', file);
     expect((await run()).stderr).not.toContain('not updated');
-    writeFileSync(file, 'earlier');
+    await invoke('playground', '--out', file);
+    const earlier = readFileSync(file, 'utf8');
     utimesSync(file, 1000, 1000);
     expect((await run()).stderr).toContain(`${file} was not updated`);
-    expect(readFileSync(file, 'utf8')).toBe('earlier');
+    expect(readFileSync(file, 'utf8')).toBe(earlier);
   });
 });

@@ -226,7 +226,8 @@ describe('overwriting an existing file', () => {
   test('keeps the old content if writing fails partway', { tags: 'bash' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'report.html');
-    writeFileSync(file, 'old');
+    await invoke('playground', '--out', file);
+    const old = readFileSync(file, 'utf8');
     function* unfinished() {
       yield 'new';
       throw new Error('a bug');
@@ -236,7 +237,7 @@ describe('overwriting an existing file', () => {
     const { exitCode, stderr } = await inShell(`ulimit -f 8; etcdsim playground --out ${file}`);
     expect(exitCode).toBe(2);
     expect(stderr).toMatch(/^error: .*report\.html: file too large/);
-    expect(readFileSync(file, 'utf8')).toBe('old');
+    expect(readFileSync(file, 'utf8') === old).toBe(true);
     expect(readdirSync(folder)).toEqual(['report.html']);
   });
 });

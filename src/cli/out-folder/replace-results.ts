@@ -105,7 +105,7 @@ async function replacedFiles(
 }
 
 /** Copies files into the subfolders of their owners, and enters the copies in the inventory. */
-async function keep(folder: string, names: readonly string[], inventory: Inventory): Promise<void> {
+export async function keep(folder: string, names: readonly string[], inventory: Inventory): Promise<void> {
   const subfolderOf = (name: string): string => KEPT_FOLDER_PREFIX + (inventory.get(name)?.owner ?? 'files');
   for (const wanted of new Set(names.map(subfolderOf))) {
     const group = names.filter((name) => subfolderOf(name) === wanted);

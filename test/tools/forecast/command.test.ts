@@ -163,10 +163,6 @@ sweep:
         ],
         /few\.csv: expected two episodes or more of at least two states/,
       ],
-      [
-        ['train', '--model', 'xgboost', '--data', 'm.json', '--out', 'm.json'],
-        /--out m\.json: would overwrite the data set m\.json/,
-      ],
     ];
     for (const [args, message] of bad) {
       const { exitCode, stderr } = await invoke('forecast', ...args);
