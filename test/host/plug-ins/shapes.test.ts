@@ -6,7 +6,7 @@ const CRASH = 'name: x\nworkload: { kind: idle }\nfaults: [{ at: 1s, action: cra
 const invariantWith = (members: object) => ({
   property: 'Mine',
   meaning: 'holds',
-  start: () => ({ after() {} }),
+  start: () => ({ after: () => undefined }),
   ...members,
 });
 
