@@ -148,6 +148,41 @@ test('the tail of a histogram is extrapolated beyond its highest finite bound', 
   expect(above).toBeLessThan(0.026);
 });
 
+test.each([
+  ['a few beyond a nearly empty last bucket', [6000, 6001, 6005]],
+  ['a few among billions', [3e9, 3e9 + 1, 3e9 + 30]],
+  ['half of all', [500, 501, 1000]],
+  ['all', [0, 0, 1000]],
+] as const)('the values beyond the last bound average at most twice that bound: %s', (_, [fast, bounded, total]) => {
+  const upTo = (upToUs: number) => [
+    { upToUs: 1, cumulativeCount: 0 },
+    { upToUs: 2, cumulativeCount: fast },
+    { upToUs: 4e6, cumulativeCount: fast },
+    { upToUs: 8e6, cumulativeCount: bounded },
+    { upToUs, cumulativeCount: total },
+  ];
+  // With a bound just above 8 s, the last bucket's values are all 8 s, and the other buckets are the same.
+  const [open, closed] = [Number.POSITIVE_INFINITY, 8e6 + 1].map((upToUs) =>
+    meanUs({ kind: 'histogram', buckets: upTo(upToUs) }),
+  );
+  const tailMeanUs = 8e6 + ((open! - closed!) * total) / (total - bounded);
+  expect(tailMeanUs).toBeGreaterThan(15e6);
+  expect(tailMeanUs).toBeLessThan(16.1e6);
+});
+
+test('the mean of a histogram counts the value in a nearly empty bucket between two full ones', () => {
+  const mean = (between: number) =>
+    meanUs({
+      kind: 'histogram',
+      buckets: [0, 500, 500, 500 + between, 1000].map((cumulativeCount, i) => ({
+        upToUs: [999, 1000, 1e6, 2e6, 2e6 + 1][i]!,
+        cumulativeCount,
+      })),
+    });
+  // One of the 1000 values moves from 2 s to between 1 and 2 s, where a lognormal's mean is 1 / ln 2 s.
+  expect(mean(0) - mean(1)).toBeCloseTo((2e6 - 1e6 / Math.LN2) / 1000, -1);
+});
+
 test('a constant distribution returns its rounded value without drawing a random number', () => {
   const streams = new Streams('1');
   const next = sampler({ kind: 'constant', valueUs: 12.6 }, streams.stream('a'));
