@@ -89,6 +89,7 @@ export interface MemberSetting {
   readonly spare?: boolean | undefined;
   readonly version: EtcdVersion;
   readonly patch?: number | undefined;
+  readonly memoryLimitBytes?: number;
   readonly raft: RaftSettings;
   readonly disk: DiskConfig;
   readonly cpu: CpuCosts;

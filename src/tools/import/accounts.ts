@@ -12,6 +12,7 @@ import { spanText } from '../../words/duration.js';
 import { counted, countText } from '../../words/number.js';
 import { uptimeSec } from './elapsed.js';
 import { diskOf, diskTestOf } from './facts/disk.js';
+import { limitsOf, limitText } from './facts/limits.js';
 import type { Cast } from './log/cast.js';
 import type { MeasuredMember } from './members.js';
 import {
@@ -188,7 +189,7 @@ function whyUnused(test: DiskTest, { members, parsedInputs }: Omit<Cluster, 'cas
   return `${subject}, since ${why}${member ? '' : `; name the file after its member, such as ${members[0]!.name}.txt`}`;
 }
 
-/** Warns of the disk tests and flags that would change the results, but that the scenario lacks. */
+/** Warns of the disk tests, flags and limits that would change the results, but that the scenario lacks. */
 export function omissionsIn(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
@@ -205,6 +206,8 @@ export function omissionsIn(
     }
   }
   return warnings;
+  for (const { source, limit, why, isOverruled } of limitsOf(members, parsedInputs).unused)
+    if (!isOverruled) warnings.push(`${source}: left out ${limitText(limit)}, since ${why}`);
 }
 
 /** Only a member's first and last scrape are used. If it restarted in between, only the last is. */
@@ -285,6 +288,12 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
   // A log lists every flag, defaults included, so its unused ones are not worth naming.
   if (leftOut.length > 0 && form !== 'log') {
     unused.push(`flags that are not simulated: ${leftOut.join(', ')}`);
+  }
+  const limits = limitsOf(members, parsedInputs);
+  for (const limit of settings.limits ?? []) {
+    const why = limits.unused.find((each) => each.limit === limit)?.why;
+    if (why !== undefined) unused.push(`${limitText(limit)}, since ${why}`);
+    if (limits.used.has(limit)) told.push(limitText(limit));
   }
   return { told, unused };
 }

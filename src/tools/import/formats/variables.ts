@@ -2,6 +2,7 @@
 
 import { parseEnv } from 'node:util';
 import { isOfEtcd } from '../settings/flags.js';
+import { type Limit, limitsIn } from '../settings/limits.js';
 import { flagsIn, flagsInVariables, startsIn } from '../settings/start.js';
 import type { InputFormat } from './format.js';
 
@@ -29,9 +30,29 @@ export const commandLine: InputFormat = {
   longest: 2e5,
   read(text, source) {
     if (!/\b(?:etcd|k3s|rke2)\b/.test(text)) return undefined;
-    // `kubectl describe pod` has one argument per line, and so have command lines that were copied from a web page.
-    const starts = startsIn(text.replaceAll('\0', ' ').replace(/\\?\n\s*(?=--?[a-z])/g, ' '));
+    const starts = startsInText(text);
     if (starts.length === 0) return undefined;
-    return starts.map((start) => ({ kind: 'settings', source, form: 'command', ...start }));
+    const described = describedLimits(text);
+    return starts.map(({ limits = [], ...start }) => ({
+      kind: 'settings',
+      source,
+      form: 'command',
+      ...start,
+      limits: [...limits, ...described],
+    }));
   },
 };
+
+/** `kubectl describe pod` has one argument per line, and so have command lines that were copied from a web page. */
+const startsInText = (text: string) => startsIn(text.replaceAll('\0', ' ').replace(/\\?\n\s*(?=--?[a-z])/g, ' '));
+
+/** The `Limits:` of etcd's container in the output of `kubectl describe`. Each container's section has its image near the top. */
+function describedLimits(text: string): readonly Limit[] {
+  if (!text.includes('Limits:')) return [];
+  const section = text.split(/^ +Image:.*/m).find((each) => startsInText(each).length > 0) ?? '';
+  const block = /^( *)Limits:\n((?:\1 +\S.*\n?)+)/m.exec(section)?.[2] ?? '';
+  return limitsIn(
+    'kubernetes',
+    Object.fromEntries([...block.matchAll(/(\S+): +(\S+)/g)].map((match) => match.slice(1))),
+  );
+}
