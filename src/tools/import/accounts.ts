@@ -14,7 +14,8 @@ import { uptimeSec } from './elapsed.js';
 import { diskOf, diskTestOf } from './facts/disk.js';
 import { limitsOf, limitText } from './facts/limits.js';
 import type { Cast } from './log/cast.js';
-import type { MeasuredMember } from './members.js';
+import { ownIdOf } from './member-ids.js';
+import { type MeasuredMember, memberWith } from './members.js';
 import {
   type DiskTest,
   inputsOfKind,
@@ -205,17 +206,21 @@ export function omissionsIn(
       if (effect !== undefined) warnings.push(`${source}: --${flag} is not simulated: ${effect}`);
     }
   }
-  return warnings;
   for (const { source, limit, why, isOverruled } of limitsOf(members, parsedInputs).unused)
     if (!isOverruled) warnings.push(`${source}: left out ${limitText(limit)}, since ${why}`);
+  return warnings;
 }
 
 /** Only a member's first and last scrape are used. If it restarted in between, only the last is. */
 function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): ParseResult {
   const isSame = (other: MemberScrape): boolean => other === scrape || other.samples.equals(scrape.samples);
-  const member = members.find(({ scrapes }) => scrapes.some(isSame));
+  const member = memberWith(scrape, members);
   if (member === undefined && isProbesOnly(scrape))
     return { told: [], unused: ['RTTs of a member that is unknown, or that has a whole scrape'] };
+  if (member === undefined && ownIdOf(scrape) === undefined) {
+    const why = `its metrics, apart from any fsyncs, since their member is unknown or has other metrics; name the file after its member, such as ${members[0]?.name}.txt`;
+    return { told: [], unused: [why] };
+  }
   if (member === undefined) return { told: [], unused: ['metrics of a former member'] };
   const { name, scrapes, isSinceStart, seconds } = member;
   const used = scrapes.find(isSame)!;
@@ -284,16 +289,16 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
     const claim = effectiveClaims.get(flag);
     if (claim?.isDefault && claim.source === source) told.push(`${flag} ${claim.value ?? usual} by default`);
   }
-  const leftOut = unsimulated.filter((flag) => !IDENTITY_FLAGS.has(flag));
-  // A log lists every flag, defaults included, so its unused ones are not worth naming.
-  if (leftOut.length > 0 && form !== 'log') {
-    unused.push(`flags that are not simulated: ${leftOut.join(', ')}`);
-  }
   const limits = limitsOf(members, parsedInputs);
   for (const limit of settings.limits ?? []) {
     const why = limits.unused.find((each) => each.limit === limit)?.why;
     if (why !== undefined) unused.push(`${limitText(limit)}, since ${why}`);
     if (limits.used.has(limit)) told.push(limitText(limit));
+  }
+  const leftOut = unsimulated.filter((flag) => !IDENTITY_FLAGS.has(flag));
+  // A log lists every flag, defaults included, so its unused ones are not worth naming.
+  if (leftOut.length > 0 && form !== 'log') {
+    unused.push(`flags that are not simulated: ${leftOut.join(', ')}`);
   }
   return { told, unused };
 }

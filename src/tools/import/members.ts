@@ -108,6 +108,14 @@ export function measuredMembers(
     .map((member, i) => (isAnonymous ? { ...member, name: `m${i + 1}`, addresses: [] } : member));
 }
 
+/** The member that has this scrape, or else a copy of it under another name. */
+export function memberWith(scrape: MemberScrape, members: readonly MeasuredMember[]): MeasuredMember | undefined {
+  return (
+    members.find(({ scrapes }) => scrapes.includes(scrape)) ??
+    members.find(({ scrapes }) => scrapes.some(({ samples }) => samples.equals(scrape.samples)))
+  );
+}
+
 /** If no client address identifies a member, as when all listen on loopback, its peer addresses show where it runs. */
 function ownAddresses(ofClients: readonly string[], ofPeers: readonly string[], book: AddressBook): readonly string[] {
   const identifying = ofClients.filter((each) => !book.isAmbiguous(each));

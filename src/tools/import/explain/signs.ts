@@ -27,8 +27,8 @@ export function signsWithoutTime(
       const meanUs = (1e6 * (now.withTotals().value(`${FSYNC}_sum`) ?? 0)) / count;
       return `${diskText(`The disk of ${name}`, buckets, meanUs)}\nThe histogram counts since the member's start, and does not say when.`;
     }),
-    ...inputsOfKind(parsedInputs, 'disk-test').map(({ source, fsyncs, meanUs }) =>
-      diskText(`The disk that fio tested (${source})`, fsyncs, meanUs),
+    ...inputsOfKind(parsedInputs, 'disk-test').map(({ source, fsyncs, meanUs, isScraped }) =>
+      diskText(isScraped ? `The disk in ${source}` : `The disk that fio tested (${source})`, fsyncs, meanUs),
     ),
   ];
 }

@@ -7,12 +7,13 @@
 
 import { dirname } from 'node:path';
 import { greatest, sum } from 'd3-array';
-import type { HistogramBucket } from '../../../engine/index.js';
+import { type HistogramBucket, meanUs as meanOf } from '../../../engine/index.js';
 import { median } from '../../../run/statistics/statistics.js';
 import { measuredDisk } from '../../../scenario/disks.js';
 import { durationText } from '../../../words/duration.js';
 import { type Annotated, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
+import { ownIdOf } from '../member-ids.js';
+import { type MeasuredMember, memberWith } from '../members.js';
 import { type DiskHistory, type DiskStep, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { Samples } from '../samples.js';
 import { memberCalled, membersInFileName } from '../table-names.js';
@@ -36,10 +37,35 @@ export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
   const meanUs = ((gained.value(`${FSYNC}_sum`) ?? 0) * 1e6) / count;
   // A scrape that was filtered for buckets has no sum.
   const mean = meanUs > 0 ? `, ${Number((meanUs / 1000).toPrecision(2))} ms on average` : '';
+  const fsyncs = fsyncsOf(gained);
+  const isFitted = !buckets.some(({ upToUs }) => upToUs === fsyncs.at(-1)!.upToUs);
   return read(
-    measuredDisk(trimmed(buckets), meanUs > 0 && meanUs < IN_MEMORY_US ? 'memory' : 'virtual-disk'),
-    `${FSYNC}: ${count} fsyncs${mean}`,
+    measuredDisk(fsyncs, meanUs > 0 && meanUs < IN_MEMORY_US ? 'memory' : 'virtual-disk'),
+    `${FSYNC}: ${count} fsyncs${mean}${isFitted ? '; the last bound is fitted to that mean' : ''}`,
   );
+}
+
+/** The longest fsync is at most this multiple of the last bound: 14 minutes, with etcd's buckets. */
+const MAX_STALL_FACTOR = 100;
+
+/**
+ * The histogram of fsyncs. The unbounded bucket does not show how long its fsyncs took, but the histogram's sum may. If the sum
+ * contradicts the simulator's assumption (engine/histogram.ts), that bucket gets the bound with which the mean is the measured one.
+ */
+function fsyncsOf(samples: Samples): readonly HistogramBucket[] {
+  const buckets = trimmed(samples.histogram(FSYNC));
+  const [bounded, open] = [buckets.slice(0, -1), buckets.at(-1)];
+  const lastUs = bounded.at(-1)?.upToUs;
+  const sumUs = (samples.value(`${FSYNC}_sum`) ?? 0) * 1e6;
+  if (open?.upToUs !== Number.POSITIVE_INFINITY || !lastUs || !(sumUs > 0)) return buckets;
+  const closedAt = (upToUs: number) => [...bounded, { ...open, upToUs }];
+  const sumWith = (upToUs: number) => open.cumulativeCount * meanOf({ kind: 'histogram', buckets: closedAt(upToUs) });
+  // The other buckets leave their values uncertain by a factor of 2, so only a sum beyond that proves longer stalls.
+  const assumedUs = sumWith(open.upToUs);
+  if (sumUs >= assumedUs && sumUs <= 2 * assumedUs) return buckets;
+  let factor = 1.02;
+  while (factor < MAX_STALL_FACTOR && sumWith(factor * lastUs) < sumUs) factor *= 1.02;
+  return closedAt(Math.round(factor * lastUs));
 }
 
 /** Leaves out the buckets below the shortest and above the longest value, which say nothing. */
@@ -108,11 +134,22 @@ function overallMeanSec(steps: readonly DiskStep[]): number {
 }
 
 function fsyncsIn(steps: readonly DiskStep[]): readonly HistogramBucket[] {
-  return trimmed(Samples.sum(steps.map(({ gained }) => gained)).histogram(FSYNC));
+  return fsyncsOf(Samples.sum(steps.map(({ gained }) => gained)));
 }
 
 const secondsText = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;
 const millisecondsText = (seconds: number): string => `${Number((seconds * 1000).toPrecision(2))} ms`;
+
+/** The fsyncs in a scrape that belongs to no member count like a disk test that names none. */
+function testIn(input: ParsedInput, members: readonly MeasuredMember[]): readonly DiskTest[] {
+  if (input.kind !== 'member-scrape' || ownIdOf(input) !== undefined || memberWith(input, members)) return [];
+  const { source, samples } = input;
+  const count = samples.histogram(FSYNC).at(-1)?.cumulativeCount ?? 0;
+  if (count < MIN_FSYNCS) return [];
+  const fsyncs = fsyncsOf(samples);
+  const meanUs = ((samples.value(`${FSYNC}_sum`) ?? 0) * 1e6) / count || meanOf({ kind: 'histogram', buckets: fsyncs });
+  return [{ kind: 'disk-test', source, names: [], fsyncs, meanUs, isScraped: true }];
+}
 
 /** Finds the member that each disk test is about, by the name of its host, job, file or folder. */
 export function withTestedMembers(
@@ -121,19 +158,21 @@ export function withTestedMembers(
 ): readonly ParsedInput[] {
   const tests = inputsOfKind(parsedInputs, 'disk-test');
   const called = (names: readonly string[]) => names.flatMap((name) => memberCalled(name, members) ?? [])[0];
-  return parsedInputs.map((input) => {
-    if (input.kind !== 'disk-test') return input;
-    const { names, source } = input;
-    // People run the same command, with the same job name, on every machine.
-    const isShared = (name: string): boolean =>
-      tests.some((other) => other.source !== source && other.names.includes(name));
-    const member =
-      called(names.filter((name) => !isShared(name))) ??
-      membersInFileName(source, members)[0] ??
-      membersInFileName(dirname(source), members)[0] ??
-      called(names);
-    return { ...input, member: member?.name };
-  });
+  return parsedInputs
+    .flatMap((input) => [...testIn(input, members), input])
+    .map((input) => {
+      if (input.kind !== 'disk-test') return input;
+      const { names, source } = input;
+      // People run the same command, with the same job name, on every machine.
+      const isShared = (name: string): boolean =>
+        tests.some((other) => other.source !== source && other.names.includes(name));
+      const member =
+        called(names.filter((name) => !isShared(name))) ??
+        membersInFileName(source, members)[0] ??
+        membersInFileName(dirname(source), members)[0] ??
+        called(names);
+      return { ...input, member: member?.name };
+    });
 }
 
 /** The slowest of a member's own disk tests, or else the slowest of the tests that name no member. */
