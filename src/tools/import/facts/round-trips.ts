@@ -21,6 +21,29 @@ import { releaseOf, simulatedRelease } from './release.js';
  */
 export const PROBE_OVERHEAD_US = 500;
 
+/** Whether members talk to each other over TLS, and what that makes a new connection cost. */
+interface PeerConnections {
+  readonly tls: 'off' | '1.2' | '1.3';
+  /** Round trips until a first request is answered. */
+  readonly roundTrips: number;
+}
+
+const PLAIN: PeerConnections = { tls: 'off', roundTrips: 2 };
+const TLS_1_3: PeerConnections = { tls: '1.3', roundTrips: 3 };
+const TLS_1_2: PeerConnections = { tls: '1.2', roundTrips: 4 };
+
+/**
+ * A TLS handshake takes CPU time on both sides. Source: 5 ms with RSA keys on one machine (measurements/tls/), 13 ms in a
+ * cluster whose scrape is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
+ */
+const USUAL_HANDSHAKE: Handshake = { medianUs: 6000, sigma: 0.9 };
+
+/** A lognormal prior for the CPU time of a TLS handshake. */
+interface Handshake {
+  readonly medianUs: number;
+  readonly sigma: number;
+}
+
 /** Round-trip times between members, as their probes saw them. */
 export interface ProbedTrips {
   /** RTTs by the key `FROM_ID TO_ID`; without pairs whose probes failed. */
@@ -148,35 +171,17 @@ export function probedUs(
   return times.length === 0 ? undefined : Math.max(Math.min(...times) - PROBE_OVERHEAD_US, 0);
 }
 
-/** Whether members talk to each other over TLS, and what that makes a new connection cost. */
-interface PeerConnections {
-  readonly tls: 'off' | '1.2' | '1.3';
-  /** Round trips until a first request is answered. */
-  readonly roundTrips: number;
-}
-
-const PLAIN: PeerConnections = { tls: 'off', roundTrips: 2 };
-const TLS_1_3: PeerConnections = { tls: '1.3', roundTrips: 3 };
-const TLS_1_2: PeerConnections = { tls: '1.2', roundTrips: 4 };
-
-/**
- * A TLS handshake takes CPU time on both sides. Source: 5 ms with RSA keys on one machine (measurements/tls/), 13 ms in a
- * cluster whose scrape is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
- */
-const USUAL_HANDSHAKE: Handshake = { medianUs: 6000, sigma: 0.9 };
-
-/** A lognormal prior for the CPU time of a TLS handshake. */
-interface Handshake {
-  readonly medianUs: number;
-  readonly sigma: number;
-}
-
 /** A peer's round trip, and how badly the histogram fits it: minus the logarithm of its likelihood. */
 interface FittedTrip {
   readonly us: number;
   readonly handshakeUs: number;
   readonly misfit: number;
 }
+
+/** Between close members, handshakes can take this many times as long as a round trip. */
+const MAX_HANDSHAKE_FACTOR = 200;
+const MIN_US = 50;
+const SEARCH_STEP_FACTOR = 1.06;
 
 /**
  * The RTT that explains a histogram best if the members have connections of this kind.
@@ -211,17 +216,15 @@ function fitTrip(
   return best;
 }
 
-/** Between close members, handshakes can take this many times as long as a round trip. */
-const MAX_HANDSHAKE_FACTOR = 200;
-const MIN_US = 50;
-const SEARCH_STEP_FACTOR = 1.06;
-
 /** How much the values vary, as standard deviations of their logarithms: on an idle machine, and on ever busier ones. */
 const NOISE = [0.015, 0.06, 0.12, 0.24];
 
 /** A few values come from something else, such as a member that stalled. */
 const OUTLIER_SHARE = 0.05;
 const BUCKETS = 16;
+
+/** The CDF of a logistic distribution with variance 1, which has heavier tails than a normal distribution. */
+const logisticCdf = (z: number): number => 1 / (1 + Math.exp((-Math.PI / Math.sqrt(3)) * z));
 
 /** The negative log likelihood that each expected value falls into the bucket observed at its rank, at the best noise level. */
 function misfitOf(
@@ -239,6 +242,3 @@ function misfitOf(
   );
   return Math.min(...misfits);
 }
-
-/** The CDF of a logistic distribution with variance 1, which has heavier tails than a normal distribution. */
-const logisticCdf = (z: number): number => 1 / (1 + Math.exp((-Math.PI / Math.sqrt(3)) * z));
