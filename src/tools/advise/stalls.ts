@@ -49,24 +49,37 @@ export const ENOUGH_FSYNCS = 1000;
 export function tailsOf(scenario: ResolvedScenario): Tails {
   const voters = votersOf(scenario);
   const usual = voters.map(({ disk }) => measuredTail(disk.fsync));
-  const slow = voters.flatMap(({ disk }) => (disk.slowPhases ? measuredTail(disk.slowPhases.fsync) : []));
-  const stalls = [
-    ...[...usual, ...slow].flatMap((tail) => (tail ? { kind: 'disk', us: tail.longestUs } : [])),
-    ...scenario.faults.flatMap((config) => {
-      const { action, forUs, options: written } = config;
-      if (action === slowDisk.name) return { kind: 'disk', us: optionValues(slowDisk.options!, written).extraUs };
-      const fault = builtInFault(config);
-      const effect = fault && effectOf(fault, fault.values);
-      if (effect === 'frozen') return { kind: 'process', us: forUs };
-      return effect === 'no-peers' || effect === 'no-network' ? { kind: 'network', us: forUs } : [];
-    }),
-  ].filter(({ us }) => us > 0);
-  const longest = KINDS.flatMap((kind) => {
-    const us = max(stalls, (stall) => (stall.kind === kind ? stall.us : undefined));
-    return us === undefined ? [] : [[kind, us / 1000]];
-  });
-  const isBounded = [...usual, ...slow].every((tail) => tail?.isBounded);
-  return { longestMs: Object.fromEntries(longest), fsyncs: isBounded ? min(usual, (tail) => tail!.count)! : 0 };
+  const slowPhases = voters.map(({ disk }) => disk.slowPhases).filter((phases) => phases !== undefined);
+  const tails = [...usual, ...slowPhases.map(({ fsync }) => measuredTail(fsync))];
+  const stalls: readonly KnownStall[] = [
+    ...tails.map((tail) => ({ kind: 'disk' as const, us: tail?.longestUs ?? 0 })),
+    ...scenario.faults.map(stallOf).filter((stall) => stall !== undefined),
+  ];
+
+  const longestMs: Partial<Record<StallKind, number>> = {};
+  for (const kind of KINDS) {
+    const us = max(stalls, (stall) => (stall.kind === kind ? stall.us : undefined)) ?? 0;
+    if (us > 0) longestMs[kind] = us / 1000;
+  }
+
+  const isBounded = tails.every((tail) => tail?.isBounded);
+  return { longestMs, fsyncs: isBounded ? min(usual, (tail) => tail!.count)! : 0 };
+}
+
+interface KnownStall {
+  readonly kind: StallKind;
+  readonly us: number;
+}
+
+/** The stall that a fault causes; undefined if it causes none. */
+function stallOf(config: ResolvedScenario['faults'][number]): KnownStall | undefined {
+  const { action, forUs, options } = config;
+  if (action === slowDisk.name) return { kind: 'disk', us: optionValues(slowDisk.options!, options).extraUs };
+  const fault = builtInFault(config);
+  const effect = fault && effectOf(fault, fault.values);
+  if (effect === 'frozen') return { kind: 'process', us: forUs };
+  if (effect === 'no-peers' || effect === 'no-network') return { kind: 'network', us: forUs };
+  return undefined;
 }
 
 /**
