@@ -76,6 +76,7 @@ groups:
             summary: "One in a hundred {{ $labels.grpc_method }} requests to {{ $labels.instance }} takes over {{ $value }} s.",
           }
 
+      # Fires at an RTT of about 50 ms: half of etcd's probes take two round trips, and one bucket spans 0.1 to 0.2 s.
       - alert: etcdMemberCommunicationSlow
         expr: |
           histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket{job=~".*etcd.*"}[5m]))
