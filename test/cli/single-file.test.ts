@@ -153,6 +153,17 @@ describe('a twin', () => {
     }
   });
 
+  test.each([['.'], ['members.txt', 'twin.yaml']])(
+    'is not read as a source of the next import of %s',
+    async (...sources) => {
+      const { run, read } = folderWith({ 'members.txt': readFileSync(MEMBERS, 'utf8') });
+      await run('import', 'members.txt', '--no-run', '--out', 'twin.yaml');
+      const first = read('twin.yaml');
+      expect((await run('import', ...sources, '--no-run', '--out', 'twin.yaml')).exitCode).toBe(0);
+      expect(read('twin.yaml')).toBe(first);
+    },
+  );
+
   test('without a checksum needs no copy if the new twin is the same', async () => {
     const { folder, run, write } = folderWith();
     write('twin.yaml', (await run(...IMPORT, '--name', 'twin')).stdout);
