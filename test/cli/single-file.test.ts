@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { JUNIT_FILE, writeSingleFile } from '../../src/cli/single-file.js';
 import { PREDICTIONS_FILE } from '../../src/tools/forecast/model-files.js';
+import { predictionsCsv } from '../../src/tools/forecast/training/predictions.js';
 import { HAS_SYMLINKS } from '../platform.js';
 import { contentOf, emptyFolder, inFolder, invoke } from './invoke.js';
 
@@ -221,9 +222,8 @@ describe('forecast train', () => {
     expect(contentOf(join(folder, 'kept-files'))).toEqual(old);
   });
 
-  test("replaces the first release's predictions", async () => {
-    const { folder, read } = folderWith();
-    copyFileSync(join(RELEASED, '0.1.0-123462c4/printed/predictions.csv'), join(folder, 'old.csv'));
+  test('replaces earlier predictions', async () => {
+    const { folder, read } = folderWith({ 'old.csv': predictionsCsv([[1, 2, 3, 4, 5]], () => [[1, 0, 0, 0]]) });
     await writeSingleFile(PREDICTIONS_FILE, join(folder, 'old.csv'), 'new');
     expect([read('old.csv'), existsSync(join(folder, 'kept-files'))]).toEqual(['new', false]);
   });
