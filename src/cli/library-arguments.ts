@@ -15,6 +15,7 @@ const FIRST_ARGUMENTS = {
     hint: "pass readFileSync('mine.yaml', 'utf8'), or JSON.stringify(object)",
   },
   scenario: { expected: 'what parseScenario returns', hint: "pass parseScenario(readFileSync('mine.yaml', 'utf8'))" },
+  counterexample: { expected: 'a counterexample', hint: "pass JSON.parse(readFileSync('failure.json', 'utf8'))" },
   schedule: { expected: 'a schedule', hint: 'pass counterexample.schedule, or a value from etcdsim/fast-check' },
 };
 

@@ -1,6 +1,7 @@
 /*
- * Upgrades *counterexamples* of the first release: files with a schedule of faults that violated a safety property. Each step of
- * a schedule has an `action` with `options`, and may wait for a member's event, which `after.step` names.
+ * Upgrades the *counterexamples* of earlier releases: files with a *schedule* (the settings and steps of one run of `etcdsim check`)
+ * that violated a property. Each fault of a schedule has an `action` with `options`, and may wait for a member's event, which
+ * `after.step` names.
  */
 
 import { faults } from '../model/faults/index.js';
@@ -17,12 +18,18 @@ const RENAMED_EVENTS: Readonly<Record<string, string>> = {
   restart: 'started',
 };
 
-/** Converts the first format to the current one. Anything unexpected is left as it is, for the validation that follows. */
-export function fromFirstFormat(counterexample: Data): Data {
-  const schedule = Object(counterexample['schedule']) as Data;
-  const { steps } = schedule;
-  if (!Array.isArray(steps)) return counterexample;
-  return { ...counterexample, schedule: { ...schedule, steps: steps.map(currentStep) } };
+/** Converts a counterexample of an earlier format to `currentFormat`. Anything unexpected is left for the validation that follows. */
+export function upgradeCounterexample(stored: unknown, currentFormat: string): unknown {
+  const { format, schedule } = Object(stored);
+  const number = /^etcdsim-counterexample-([1-8])$/.exec(format)?.[1];
+  if (number === undefined) return stored;
+  if (!Array.isArray(schedule?.steps)) return { ...Object(stored), format: currentFormat };
+
+  const { edition = 1, ...upgraded } = schedule;
+  if (number === '1') upgraded.steps = upgraded.steps.map(currentStep);
+  // `edition` numbered the rules of the check. Under the first, up to etcdsim 1.3, complete members had no precaution against torn writes.
+  if (edition === 1 && !('level' in upgraded)) upgraded.without = ['store-commit-first'];
+  return { ...Object(stored), format: currentFormat, schedule: upgraded };
 }
 
 function currentStep(step: Data): Data {

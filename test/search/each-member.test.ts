@@ -60,7 +60,8 @@ test.each([
   const ignoring = withDecisions(() => ({
     step: (raw, message) => void (message.type === type && message.from === 4 ? undefined : raw.step(message)),
   }));
-  const { violation } = runCoreSchedule(CORE, bug(ignoring));
+  // An unanswered read violates Every Operation Ends first.
+  const { violation } = runCoreSchedule(CORE, { ...bug(ignoring), waived: ['Every Operation Ends'] });
   expect(violation).toMatchObject({ property: 'Every Member Serves', member: 'm4', text: expect.stringMatching(text) });
 });
 

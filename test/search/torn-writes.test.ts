@@ -7,7 +7,9 @@ import { runCoreSchedule, runRandomWalk } from '../../src/search/core/run.js';
 import type { CoreSchedule, CoreStep } from '../../src/search/core/schedule.js';
 import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.js';
 import { runAtItsLevel } from '../../src/search/levels.js';
+import type { Schedule } from '../../src/search/members/schedule.js';
 import { Script } from './core/script.js';
+import { withSeedThat } from './seed-search.js';
 
 const stored = (path: string) => readCounterexample(readFileSync(path, 'utf8')) as Counterexample;
 
@@ -50,10 +52,12 @@ describe('a torn write in the Raft core', () => {
   });
 });
 
-it('a torn write in an etcdsim 1.3 schedule loses a committed write unless the precaution applies', () => {
-  const { schedule } = stored('test/search/torn-commit.json');
-  expect(runAtItsLevel(schedule).violation?.property).toBe('Leader Completeness');
-  expect(runAtItsLevel({ ...schedule, edition: 2 }).violation).toBeUndefined();
+it('a torn write on complete members loses a committed write without the precaution, which a file of etcdsim 1.3 lacks', () => {
+  const recorded = stored('test/search/torn-commit.json').schedule as Schedule;
+  const losesWrite = (each: Schedule) => runAtItsLevel(each).violation?.property === 'Leader Completeness';
+  const { without, ...withPrecaution } = withSeedThat(recorded, losesWrite);
+  expect(without).toEqual(['store-commit-first']);
+  expect(runAtItsLevel(withPrecaution).violation).toBeUndefined();
 });
 
 it('random walks cut the power during the writes of entries, of votes and of snapshots', () => {

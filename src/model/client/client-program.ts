@@ -254,8 +254,8 @@ export class ClientProgram {
     return withClock(this.policyClock, {
       endpoints,
       options,
-      startsUniformly: this.parts.config.release?.startsUniformly,
-      startDialTimer: this.parts.config.release?.hasHappyEyeballs ? this.startDialTimer : undefined,
+      startsUniformly: this.parts.config.release.startsUniformly,
+      startDialTimer: this.parts.config.release.hasHappyEyeballs ? this.startDialTimer : undefined,
       stream: (purpose) => simulator.streams.stream(`${prefix}/${purpose}`),
       after: (delayUs, run) => this.policyClock.after(delayUs, run),
       askStatus: this.setUp.watchPolls((endpoint, timeoutUs, done) => {

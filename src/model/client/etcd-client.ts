@@ -19,7 +19,6 @@ import type { ClientConfig } from './config.js';
 import type { CallRoute, ClientPublishers, RequestSender } from './events.js';
 import { HedgedCall, mayHedge } from './hedged-call.js';
 import { type KeepAliveHandlers, LeaseStream, type Renewal } from './lease-stream.js';
-import { CLIENT_3_4_23 } from './release.js';
 import { type WatchHandlers, type WatchOptions, WatchStream } from './watch-stream.js';
 
 /** A call with all its attempts. */
@@ -224,7 +223,7 @@ export class EtcdClient {
   private mayRetry(request: Request, error: ErrorResponse): boolean {
     if (error.text !== ETCD_ERRORS.notForLearner.text) return isSafeRetry(request, error);
     const { config, channel } = this.parts;
-    const { learnerCode, retriesAtLearners } = config.release ?? CLIENT_3_4_23;
+    const { learnerCode, retriesAtLearners } = config.release;
     if (error.code !== learnerCode) return false;
     return (retriesAtLearners && channel.endpoints.length > 1) || isSafeRetry(request, error);
   }

@@ -34,9 +34,6 @@ export function clientRelease(version: string, patch = Number.POSITIVE_INFINITY)
   };
 }
 
-/** The release of a client whose settings do not name one. */
-export const CLIENT_3_4_23 = clientRelease('3.4', 23);
-
 /** How long pick first waits before it also dials the next endpoint. Source: balancer/pickfirst (connectionDelayInterval). */
 export const NEXT_DIAL_US = 250_000;
 

@@ -1,5 +1,6 @@
 /*
- * The library interface of `etcdsim check`: a whole search for a violation, and the run of a single schedule.
+ * The library interface of `etcdsim check`: a whole search for a violation, the run of a single schedule, and the
+ * regression test of a counterexample.
  *
  * A *schedule* is the settings and steps of one run, at one of two *levels*: Raft alone (the *core*), or complete etcd members.
  * A *variant* is a user's plug-in that changes Raft's or etcd's behaviour.
@@ -14,9 +15,12 @@ import { optionProblems } from '../../engine/index.js';
 import { description, PlugInUse, recognise } from '../../host/plug-ins/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
 import { budgetOf } from '../../search/batches.js';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
 import {
   type Counterexample,
+  counterexampleFrom,
   counterexampleLines,
+  mutantNamed,
   newCounterexample,
   replaySchedule,
 } from '../../search/counterexample.js';
@@ -24,6 +28,7 @@ import { type Exploration, explore } from '../../search/explore.js';
 import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-out.js';
 import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
 import type { CheckSettings } from '../../search/members/schedule.js';
+import { type FixReport, judgeFix, replayUntilViolated } from '../../search/regression.js';
 import { counterexampleOf } from '../../search/search.js';
 import { type SlowRecoveries, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
@@ -154,7 +159,7 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
 }
 
 /**
- * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`. A slow recovery causes a process warning,
+ * Runs one schedule once, such as one from `etcdsim/fast-check`. For a regression test, use `checkFixed` instead. A slow recovery causes a process warning,
  * unless `failIfSlow` makes it a violation. The function returns nothing, since fast-check takes a returned object for a failure.
  *
  * @throws CounterexampleError; PlugInError; TypeError if it gets no schedule, or if the schedule's level cannot run the variant
@@ -162,41 +167,133 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
 export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}): void {
   if (!isObject(schedule?.settings)) throw wrongFirstArgument('checkSchedule', 'schedule', schedule);
   warnOfUnknownOptions('checkSchedule', subject, SUBJECT_OPTIONS);
-  const { plugIns, described, variantSetting } = plugInsFor(subject);
-  const waived = waivedBy(subject);
-  const level = isCore(schedule) ? 'core' : 'members';
-  for (const { name } of described.filter((each) => each.kind === 'invariant' && !isCheckedAt(level, each))) {
-    warnOnce(
-      `checkSchedule does not check the invariant ${name} on the ${LEVEL_NAMES[level]}; add levels: ['core', 'members'] to it, ` +
-        `or draw from ${level === 'core' ? 'schedules' : 'coreSchedules'}()`,
-    );
-  }
-
-  const { variant: recorded, ...settings } = schedule.settings;
-  if (recorded !== undefined && subject.variant === undefined)
-    warnOnce(
-      `checkSchedule runs this schedule without its variant ${recorded.name}; pass that as the option "variant"`,
-    );
-  const [problem] = balancerShape(knownSettings(settings, { functionName: 'checkSchedule', level }), 'settings');
-  if (problem !== undefined) throw new TypeError(problem);
-  const failIfSlow = failIfSlowOf(subject, { functionName: 'checkSchedule', isCoreOnly: isCore(schedule) });
-  const withVariant = {
-    ...schedule,
-    ...(failIfSlow !== undefined && { failIfSlow }),
-    settings: { ...settings, ...variantSetting },
-  } as AnySchedule;
-  const { violation, needsClock, slowWait } = runAtItsLevel(withVariant, { plugIns, waived });
-  const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
-  if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
+  const { schedule: prepared, plugIns, waived } = prepare('checkSchedule', schedule, subject);
+  const { violation, needsClock, slowWait } = runAtItsLevel(prepared, { plugIns, waived });
+  if (needsClock) throw coreCannotRun('it needs a clock');
   if (violation === undefined) {
     if (slowWait !== undefined) warnOnce(`${slowRunText(slowWait)}; ${SLOW_HINT}`);
     return;
   }
 
   // fast-check prints the steps itself, so the message has only the violation.
-  const replayed = replaySchedule(withVariant, { plugIns, waived });
-  const counterexample = newCounterexample(withVariant, { ...replayed, violation }, { version: version() });
+  const replayed = replaySchedule(prepared, { plugIns, waived });
+  const counterexample = newCounterexample(prepared, { ...replayed, violation }, { version: version() });
   throw new CounterexampleError(counterexample, violationText(violation));
+}
+
+export interface FixOptions extends SafetySubject {
+  /** The variant in which the counterexample was found, if you have kept it. The recorded steps must still fail on that variant. */
+  readonly faultyVariant?: Variant;
+}
+
+/**
+ * Uses a counterexample as a regression test, as `etcdsim replay --fixed` does: it runs the recorded steps with many seeds, and
+ * makes a short search if there is a variant. The variant gets the recorded options, unless you pass `variantOptions`.
+ *
+ * @param stored a counterexample of any release, such as the parsed JSON of its file
+ * @throws CounterexampleError if the bug is still there; PlugInError; TypeError for bad arguments, and if the runs cannot tell
+ */
+export async function checkFixed(stored: Counterexample, options: FixOptions = {}): Promise<FixReport> {
+  warnOfUnknownOptions('checkFixed', options, { ...SUBJECT_OPTIONS, faultyVariant: true });
+  const recorded = readForTest(stored, options);
+  const { violation: recordedViolation, schedule: recordedSchedule } = recorded;
+  const recordedOptions = recordedSchedule.settings.variant?.options ?? {};
+  const setUp = (subject: SafetySubject) => {
+    const { schedule, plugIns, waived } = prepare('checkFixed', recordedSchedule, subject);
+    const withPlugIns: WithPlugIns = async (run) => run(plugIns);
+    return { counterexample: { ...recorded, schedule }, setup: { withPlugIns, waived, version: version() } };
+  };
+  const cannotTell = (reason: string): TypeError =>
+    new TypeError(`checkFixed cannot tell whether the bug is fixed: ${reason}`);
+
+  // Run the recorded steps.
+  const { counterexample, setup } = setUp({ variantOptions: recordedOptions, ...options });
+  if (setup.waived.includes(recordedViolation.property)) throw cannotTell(`${recordedViolation.property} is waived`);
+  const run = await replayUntilViolated(counterexample, setup);
+  const { violation, needsClock, slowWait, otherSeed = recordedSchedule.seed } = run;
+  if (needsClock) throw coreCannotRun('it needs a clock');
+  if (violation !== undefined) {
+    const schedule = { ...counterexample.schedule, seed: otherSeed };
+    throw new CounterexampleError(newCounterexample(schedule, { ...run, violation }, setup));
+  }
+
+  // Make the other tests.
+  const verdict = await judgeFix(counterexample, run, {
+    async search(plan) {
+      const search = { ...plan, ...setup, runs: plan.budget.members, coreRuns: plan.budget.core };
+      const explored = await explore(search);
+      return { ...explored, shrunk: explored.found && (await counterexampleOf(explored.found, search)) };
+    },
+    async replayBug() {
+      const { faultyVariant } = options;
+      const mutant = mutantNamed(recorded.mutant);
+      if (faultyVariant === undefined) return mutant && replayUntilViolated(counterexample, { ...setup, mutant });
+      const faulty = setUp({ ...options, variant: faultyVariant, variantOptions: recordedOptions });
+      return replayUntilViolated(faulty.counterexample, faulty.setup);
+    },
+  });
+  if (verdict.kind === 'failed') throw new CounterexampleError(verdict.shrunk.counterexample);
+  if (verdict.kind === 'inconclusive') throw cannotTell(verdict.reason);
+  if (slowWait !== undefined) warnOnce(`${slowRunText(slowWait)}; ${SLOW_HINT}`);
+  return verdict.report;
+}
+
+/** @throws TypeError if `stored` is no counterexample, or needs something that the library cannot run or has not been given */
+function readForTest(stored: unknown, { variant }: SafetySubject): Counterexample {
+  if (!isObject(Object(stored).schedule)) throw wrongFirstArgument('checkFixed', 'counterexample', stored);
+  const recorded = counterexampleFrom(stored);
+  if (typeof recorded === 'string') throw new TypeError(`checkFixed: ${recorded}`);
+  const setting = recorded.schedule.settings.variant;
+  if (setting !== undefined && variant === undefined) {
+    throw new TypeError(
+      `checkFixed: the counterexample needs the variant ${setting.name}\nhint: pass the corrected one as the option "variant"`,
+    );
+  }
+  if (recorded.isDrivenByLibrary || recorded.violation.property === SAME_AS_LIBRARY) {
+    throw new TypeError(
+      'checkFixed: the counterexample needs the program of --raft\nhint: use "etcdsim replay FILE --fixed --raft PROGRAM"',
+    );
+  }
+  return recorded;
+}
+
+/**
+ * Validates a schedule and what it is to check. Returns the schedule with the subject's variant, and the options of its runs.
+ *
+ * @throws TypeError for a bad option or setting, and if the schedule's level cannot run the variant
+ */
+function prepare(functionName: 'checkSchedule' | 'checkFixed', schedule: AnySchedule, subject: SafetySubject) {
+  const { plugIns, described, variantSetting } = plugInsFor(subject);
+  const waived = waivedBy(subject);
+  const level = isCore(schedule) ? 'core' : 'members';
+  for (const { name } of described.filter((each) => each.kind === 'invariant' && !isCheckedAt(level, each))) {
+    const otherLevel = `, or draw from ${level === 'core' ? 'schedules' : 'coreSchedules'}()`;
+    warnOnce(
+      `${functionName} does not check the invariant ${name} on the ${LEVEL_NAMES[level]}; add levels: ['core', 'members'] to it` +
+        (functionName === 'checkSchedule' ? otherLevel : ''),
+    );
+  }
+  const reason = isCore(schedule) && whyNotCore({}, described);
+  if (reason) throw coreCannotRun(reason);
+
+  const { variant: recorded, ...settings } = schedule.settings;
+  if (recorded !== undefined && subject.variant === undefined)
+    warnOnce(
+      `${functionName} runs this schedule without its variant ${recorded.name}; pass that as the option "variant"`,
+    );
+  const [problem] = balancerShape(knownSettings(settings, { functionName, level }), 'settings');
+  if (problem !== undefined) throw new TypeError(problem);
+  const failIfSlow = failIfSlowOf(subject, { functionName, isCoreOnly: isCore(schedule) });
+  const prepared = {
+    ...schedule,
+    ...(failIfSlow !== undefined && { failIfSlow }),
+    settings: { ...settings, ...variantSetting },
+  } as AnySchedule;
+  return { schedule: prepared, plugIns, waived };
+}
+
+function coreCannotRun(reason: string): TypeError {
+  return new TypeError(`the Raft core cannot run this variant, since ${reason}`);
 }
 
 /** @throws TypeError if `waive` is not a list of built-in properties */

@@ -1,3 +1,4 @@
+import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { PRIVILEGES_WARNING } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
@@ -18,7 +19,7 @@ export const replayCommand = () =>
     )
     .option(
       '--fixed',
-      'runs the counterexample as a regression test, on the current code and without its mutant; exits with 0 if nothing is violated, or with 2 if the run no longer tests the recorded property',
+      'runs the counterexample as a regression test, on the current code and without its mutant; tries further seeds, and a short search for a variant; exits with 0 if nothing is violated, or with 2 if the file no longer tests for the bug',
     )
     .option(
       '--raft <program>',
@@ -37,7 +38,15 @@ export const replayCommand = () =>
       '--fail-if-slow',
       'treats a slow recovery as a violation; a counterexample of "check --fail-if-slow" does not need this option',
     )
-    .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
+    .option(
+      '--jobs <n>',
+      'number of parallel runs in the short search, which does not affect the result; default: 1 (example: --jobs 2)',
+      positiveCount,
+    )
+    .option(
+      '--out <folder>',
+      'also writes the counterexample, its diagrams and its ShiViz log to this folder; a violation from the short search is always written, by default to counterexamples',
+    )
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(
       'after',

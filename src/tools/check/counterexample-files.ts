@@ -8,6 +8,9 @@ import { shellWord } from '../../words/shell.js';
 import type { LibraryOptions } from './core-only.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 
+/** Where counterexamples go without `--out`. */
+export const COUNTEREXAMPLE_FOLDER = 'counterexamples';
+
 export interface CounterexamplePaths {
   /** The file to replay. */
   readonly path: string;
@@ -61,6 +64,7 @@ export async function printingIfUnsaved<Result>(
 
 /** What the stored file does not say, so that the command to replay it has to. */
 interface ReplayOptions extends LibraryOptions {
+  readonly fixed?: boolean | undefined;
   readonly failIfSlow?: boolean | undefined;
   readonly variantFile?: string | undefined;
   readonly invariants?: readonly string[];
@@ -85,7 +89,7 @@ export function counterexampleText(
 
 export function replayCommandText(
   path: string,
-  { raft, safetyOnly, waived = [], variantFile, invariants = [], failIfSlow }: ReplayOptions,
+  { raft, safetyOnly, waived = [], variantFile, invariants = [], failIfSlow, fixed }: ReplayOptions,
 ): string {
   const words = [path];
   if (variantFile !== undefined) words.push('--variant', variantFile);
@@ -94,5 +98,6 @@ export function replayCommandText(
   if (safetyOnly) words.push('--safety-only');
   for (const property of waived) words.push('--waive', property);
   if (failIfSlow) words.push('--fail-if-slow');
+  if (fixed) words.push('--fixed');
   return `etcdsim replay ${words.map(shellWord).join(' ')}`;
 }

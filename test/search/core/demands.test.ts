@@ -26,7 +26,6 @@ describe('the Read Quorum check', () => {
     );
     expect(runCoreSchedule(schedule).violation).toBeUndefined();
     expect(runCoreSchedule(schedule, { mutant, waived: ['Read Quorum'] }).violation).toBeUndefined();
-    expect(runCoreSchedule({ ...schedule, edition: 1 }, { mutant }).violation).toBeUndefined();
   });
 
   it('does not count a response that was sent before the read began', () => {
@@ -59,7 +58,7 @@ describe('the Read Quorum check', () => {
   });
 });
 
-it('Fresh Read Index catches a read index below the commit index, unless it is waived or the edition is older', () => {
+it('Fresh Read Index catches a read index below the commit index, unless it is waived', () => {
   const mutant = mutantNamed('read-index-of-last-ready');
   // The followers commit m1's first entry while m1 waits for its disk, and so takes no Ready.
   const script = new Script().step(1, 'campaign').receive(2, 'MsgVote', 1).step(1, 'stall-disk');
@@ -72,7 +71,6 @@ it('Fresh Read Index catches a read index below the commit index, unless it is w
   expect(runCoreSchedule(schedule, { mutant }).violation?.text).toMatch(/at index 1, but m1 had committed index 2/);
   expect(runCoreSchedule(schedule).violation).toBeUndefined();
   expect(runCoreSchedule(schedule, { mutant, waived: ['Fresh Read Index'] }).violation).toBeUndefined();
-  expect(runCoreSchedule({ ...schedule, edition: 5 }, { mutant }).violation).toBeUndefined();
 });
 
 describe('without further requests, a leader', () => {
@@ -88,7 +86,6 @@ describe('without further requests, a leader', () => {
     expectRecovery(schedule);
     expect(runCoreSchedule(schedule, { mutant }).violation?.property).toBe(mutant.property);
     expect(runCoreSchedule(schedule, { mutant, waived: [mutant.property] }).coverage.counts.recoveries).toBe(1);
-    expect(runCoreSchedule({ ...schedule, edition: 1 }, { mutant }).violation).toBeUndefined();
   });
 
   it('need not serve a pending read once it has become the only voter', () => {

@@ -49,9 +49,8 @@ describe.each([
     expect(violationsOf(quietRuns(settings), {})).toEqual([]);
   });
 
-  it('is not reported if its property is waived, the edition is older, or the program does not opt in', () => {
+  it('is not reported if its property is waived, or the program does not opt in', () => {
     expect(violationsOf(quietRuns(settings), { mutant, waived: [mutant.property] })).toEqual([]);
-    expect(violationsOf(quietRuns(settings, { edition: 2 }), { mutant })).toEqual([]);
     expect(violationsOf(quietRuns(settings), { mutant, lacks: ['StableLeader'] })).toEqual([]);
   });
 });

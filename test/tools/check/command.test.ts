@@ -132,8 +132,8 @@ test('replay compares the property, the time and the member of a violation, but 
   };
   expect(await verdictWith({ text: 'as an earlier release put it' })).toBe('the same as recorded\n');
   for (const changes of [{ atUs: 1 }, { member: 'm7' }])
-    expect(await verdictWith(changes)).toMatch(/^the same property is violated, but not as recorded/);
-  expect(await verdictWith({ property: 'Election Safety' })).toMatch(/^not the same as recorded/);
+    expect(await verdictWith(changes)).toMatch(/^the same property is violated, but not as recorded/m);
+  expect(await verdictWith({ property: 'Election Safety' })).toMatch(/^not the same as recorded/m);
 });
 
 test('replay --fixed rejects a Lease Ends counterexample that does not wait for leases to expire', async () => {

@@ -10,7 +10,9 @@
 import { Cpu, Program, Simulator } from '../../../engine/index.js';
 import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../host/plug-ins/index.js';
 import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.js';
+import { clientRelease } from '../../../model/client/release.js';
 import { NETEM_OFF, Network } from '../../../model/network/index.js';
+import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
 import { type Health, StandInMembers } from './stand-in-members.js';
 
 /** A change of a member's state, at a given time. */
@@ -57,6 +59,7 @@ const CALM_US = 5_000_000;
 
 /** etcd's defaults, except that calls end after 20 s and that keepalive notices dead connections. */
 const CLIENT: Omit<ClientConfig, 'balancer'> = {
+  release: clientRelease(DEFAULT_VERSION),
   requestTimeoutUs: TIMEOUT_US,
   tlsRoundTrips: 0,
   retry: { attempts: 100, backoffUs: 25_000, jitterRatio: 0.1 },

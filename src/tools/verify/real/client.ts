@@ -161,8 +161,8 @@ export class RealProgram {
       },
       endpoints,
       options: optionValues(this.policy.options ?? {}, config.balancer.options),
-      startsUniformly: config.release?.startsUniformly,
-      startDialTimer: config.release?.hasHappyEyeballs ? this.startDialTimer : undefined,
+      startsUniformly: config.release.startsUniformly,
+      startDialTimer: config.release.hasHappyEyeballs ? this.startDialTimer : undefined,
       stream: (purpose) => streams.stream(`client/${name}/${owner}/${purpose}`),
       after: (delayUs, run) => void setTimeout(() => this.isClosed || run(), delayUs / 1000),
       askStatus: this.setUp.watchPolls(

@@ -1,0 +1,134 @@
+/*
+ * Uses a counterexample as a regression test, for `etcdsim replay` and for the library's `checkFixed`.
+ *
+ * A counterexample's *schedule* has shrunk to steps that hit a narrow window, and its seed decides the timeouts and endpoints. Any
+ * change to the model or to a *variant* (a user's change to the protocol) can move that window while the bug stays. So one run
+ * without a violation proves nothing, and a fix has to pass three tests:
+ *
+ * 1. The recorded steps show no violation, with the recorded seed or with further seeds.
+ * 2. If the user's own code runs in the cluster, a *short search* with the recorded settings and kinds of faults finds none either.
+ * 3. If the code with the bug is still at hand, the recorded steps still fail on that code.
+ *
+ * All three count runs instead of seconds, so the verdict is the same on every machine and with any number of threads.
+ */
+
+import { balancers } from '../model/client/balancers/index.js';
+import type { Budget } from './batches.js';
+import { type Counterexample, type ReplayedRun, replaySchedule } from './counterexample.js';
+import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from './levels.js';
+import { type RunSetup, runOnce } from './run-once.js';
+import type { SearchPlan, SearchResult, Shrunk } from './search.js';
+import { whyUnjudged } from './unjudged.js';
+
+/** How many seeds a replay tries: the recorded one, and those that follow it. */
+export const REPLAYED_SEEDS = 101;
+
+/** The size of the short search, which runs only at the level of the counterexample. Either level takes a few CPU seconds. */
+const SHORT_SEARCH_RUNS: Budget = { core: 1500, members: 200 };
+
+/** The run that stands for all seeds of a replay: the first with a violation, or else the one with the recorded seed. */
+export interface SeededRun extends ReplayedRun {
+  /** The seed of this run, if it is not the recorded one. */
+  readonly otherSeed?: number;
+}
+
+/** Runs the recorded steps with one seed after another, until a run has a violation. `unjudged` is set only if it holds for every seed. */
+export async function replayUntilViolated(
+  { schedule, violation: { property } }: Pick<Counterexample, 'schedule' | 'violation'>,
+  setup: RunSetup,
+): Promise<SeededRun> {
+  const first = await runOnce(setup, (options) => replaySchedule(schedule, options, property));
+  if (first.violation !== undefined || first.needsClock) return first;
+
+  let { unjudged } = first;
+  for (let i = 1; i < REPLAYED_SEEDS; i++) {
+    const reseeded = { ...schedule, seed: schedule.seed + i };
+    // Recording a run for its diagram is slow, so only a run that fails is repeated for that.
+    const run = await runOnce(setup, (options) => runAtItsLevel(reseeded, options));
+    if (run.violation !== undefined)
+      return { ...(await runOnce(setup, (options) => replaySchedule(reseeded, options))), otherSeed: reseeded.seed };
+    if (!run.needsClock && whyUnjudged(property, reseeded, run) === undefined) unjudged = undefined;
+  }
+  return { ...first, unjudged };
+}
+
+/** What a short search draws, and how many runs it makes. */
+export type ShortSearch = Pick<SearchPlan, 'seed' | 'budget' | 'constraints' | 'coreSettings'>;
+
+/** The runs that `judgeFix` asks for. The command line makes them in worker threads, and the library in the calling thread. */
+export interface FixRunner {
+  /** Searches the corrected code, and shrinks a schedule that fails. */
+  search(plan: ShortSearch): Promise<SearchResult>;
+  /** Replays the counterexample on the code with the bug. Resolves to undefined if that code is not at hand. */
+  replayBug(): Promise<ReplayedRun | undefined>;
+}
+
+/** What a fix has passed. */
+export interface FixReport {
+  /** The number of seeds with which the recorded steps ran. */
+  readonly seeds: number;
+  /** The number of random runs of the short search. It is 0 if no variant and no balancer of your own took part. */
+  readonly searchRuns: number;
+  /** Whether the recorded steps were seen to fail on the code with the bug. False if that code was not at hand. */
+  readonly isBugReproduced: boolean;
+}
+
+export type FixVerdict =
+  | { readonly kind: 'passed'; readonly report: FixReport }
+  /** The short search has found a violation. */
+  | { readonly kind: 'failed'; readonly shrunk: Shrunk }
+  /** Nothing was violated, but nothing would have been with the bug either. */
+  | { readonly kind: 'inconclusive'; readonly reason: string };
+
+/**
+ * Makes the second and the third test of a fix.
+ *
+ * @param counterexample its schedule names the corrected variant, if there is one
+ * @param replayed the result of the first test, which has found no violation
+ */
+export async function judgeFix(
+  { schedule, violation: { property } }: Counterexample,
+  replayed: ReplayedRun,
+  runner: FixRunner,
+): Promise<FixVerdict> {
+  const searched = runsOwnCode(schedule) ? await runner.search(shortSearchOf(schedule)) : undefined;
+  if (searched?.shrunk !== undefined) return { kind: 'failed', shrunk: searched.shrunk };
+  const coverage = searched?.levels[isCore(schedule) ? 'core' : 'members'];
+
+  // A true fix may keep the recorded steps from ever reaching the property. It is then enough that the search has reached it.
+  if (replayed.unjudged !== undefined && !coverage?.occasions[property])
+    return { kind: 'inconclusive', reason: `the run did not judge ${property}, since ${replayed.unjudged}` };
+
+  const withBug = await runner.replayBug();
+  if (withBug !== undefined && withBug.violation === undefined) {
+    const reason = `even with the bug, the recorded steps violate nothing with any of ${REPLAYED_SEEDS} seeds`;
+    return { kind: 'inconclusive', reason };
+  }
+  const report = { seeds: REPLAYED_SEEDS, searchRuns: coverage?.runs ?? 0, isBugReproduced: withBug !== undefined };
+  return { kind: 'passed', report };
+}
+
+/** Whether a user's plug-in takes part in the run, so that an edit of it can shift the timing under every seed. */
+function runsOwnCode(schedule: AnySchedule): boolean {
+  if (schedule.settings.variant !== undefined) return true;
+  return !isCore(schedule) && !balancers.some(({ name }) => name === schedule.settings.balancer);
+}
+
+/** The Raft core cannot be restricted to kinds of faults, so its search shares only the settings. */
+function shortSearchOf(schedule: AnySchedule): ShortSearch {
+  const seed = String(schedule.seed);
+  if (isCore(schedule)) {
+    const budget = { ...SHORT_SEARCH_RUNS, members: 0 };
+    return { seed, budget, constraints: {}, coreSettings: schedule.settings };
+  }
+  const { settings, steps, failIfSlow } = schedule;
+  const actions = [...new Set(steps.flatMap((step) => (step.kind === 'fault' ? step.action : [])))];
+  const budget = { ...SHORT_SEARCH_RUNS, core: 0 };
+  return { seed, budget, constraints: { settings, hasAllSettings: true, actions, failIfSlow } };
+}
+
+/** Such as `random runs of the Raft core with the recorded settings`. */
+export function shortSearchText(schedule: AnySchedule): string {
+  if (isCore(schedule)) return `random runs of the ${LEVEL_NAMES.core} with the recorded settings`;
+  return `random runs of ${LEVEL_NAMES.members} with the recorded settings and kinds of faults`;
+}
