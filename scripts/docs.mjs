@@ -141,6 +141,7 @@ const PICTURES = { 'docs/images/round-trip-time.svg': distanceFigure, 'docs/imag
 
 /** Pages that list individual results and are stored next to their data. */
 const INDEXES = [
+  'examples/variants/README.md',
   'results/README.md',
   'measurements/README.md',
   'measurements/missed-predictions.md',

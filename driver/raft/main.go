@@ -23,7 +23,7 @@ import (
 // src/search/core/comparison/protocol.ts has the same number.
 const protocol = 2
 
-// optIns ends the greeting. It asks for the tests that a program gets only on request: see docs/guides/real-raft.md.
+// optIns ends the greeting. It asks for the tests that a program gets only on request: see driver/raft/README.md.
 const optIns = `{"has": ["EmptyLog", "StableLeader"]}`
 
 const libraryPath = "go.etcd.io/raft/v3"

@@ -1,6 +1,6 @@
 /*
  * The features of etcd-io/raft that another implementation may lack. A program that is tested with `check --raft` lists what it
- * `lacks` in its first line of output (docs/guides/real-raft.md). The check then avoids the settings and steps that use
+ * `lacks` in its first line of output (driver/raft/README.md). The check then avoids the settings and steps that use
  * those features.
  *
  * An *opt-in* feature is one that etcdsim began to test after such programs were written. A program lacks it unless that line says that

@@ -1,6 +1,6 @@
 /*
  * Parses the *greeting*: the first line that the Raft program of `check --raft` prints, such as `etcdsim-raft 2 v3.7.0` or
- * `etcdsim-raft 3 {"name": "my-raft 0.1", "lacks": ["PreVote"]}`. docs/guides/real-raft.md describes it.
+ * `etcdsim-raft 3 {"name": "my-raft 0.1", "lacks": ["PreVote"]}`. driver/raft/README.md describes it.
  */
 
 import { fitting, list, object, type Shaped, words } from '../../checking/history/shape.js';

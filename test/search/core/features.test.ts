@@ -26,7 +26,7 @@ test('random runs use every Raft feature except those that the implementation la
 });
 
 test('the Raft protocol reference lists every feature and every call number', () => {
-  const page = readFileSync('docs/guides/real-raft.md', 'utf8');
+  const page = readFileSync('driver/raft/README.md', 'utf8');
   for (const name of FEATURE_NAMES) expect(page).toContain(`\`${name}\``);
   for (const [i, name] of Object.keys(CALLS).entries()) expect(page).toContain(`| ${i} | \`${name}\``);
 });
