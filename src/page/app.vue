@@ -23,6 +23,7 @@ import { restoreSaved } from './share/save.js';
 import SharePanel from './share/share-panel.vue';
 import { showsStory } from './story/full-screen.js';
 import StoryView from './story/story-view.vue';
+import RequestDialog from './why/request-dialog.vue';
 
 if (content === undefined) followAddress();
 else {
@@ -55,6 +56,7 @@ const isReady = computed(() => {
     <PuzzleView v-else-if="place.kind === 'puzzle'" :name="place.name" />
     <LessonList v-else />
   </main>
+  <RequestDialog />
   <RunningNotice />
 </template>
 

@@ -26,7 +26,6 @@ import SweepCard from './sweep/sweep-card.vue';
 import TimeCard from './time/time-card.vue';
 import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
-import RequestDialog from './why/request-dialog.vue';
 
 const { run, valid, failure, replication } = session;
 /** The question to show as a heading; empty if the menu of questions already highlights it. */
@@ -89,7 +88,6 @@ async function reveal(): Promise<void> {
         <ChartsCard />
       </div>
     </template>
-    <RequestDialog />
     <LeaderChangeDialog />
   </template>
 </template>

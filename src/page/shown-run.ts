@@ -6,6 +6,7 @@ import { computed, ref, watch } from 'vue';
 import { verdictOf } from '../explain/verdict/verdict.js';
 import { routesOf } from '../explain/why/routes.js';
 import { storyOf } from '../explain/why/story.js';
+import type { Recording } from '../run/recording/recording.js';
 import { sentences } from '../words/list.js';
 import { session, validScenario } from './session.js';
 import { Ways } from './stage/ways.js';
@@ -51,12 +52,12 @@ export function openElection(atUs: number): void {
   openedElection.value = atUs;
 }
 
-/** The request that the dialog explains, as a row of `Recording.requests`; undefined if the dialog is closed. */
-export const openedRequest = ref<number>();
+/** The request that the dialog explains, as a row of `recording.requests`; undefined if the dialog is closed. */
+export const openedRequest = shallowRef<{ readonly recording: Recording; readonly row: number }>();
 
-/** Explains why a request took as long as it did. */
-export function openRequest(row: number): void {
-  openedRequest.value = row;
+/** Explains why a request took as long as it did. @param recording that of the current or of the pinned run */
+export function openRequest(recording: Recording, row: number): void {
+  openedRequest.value = { recording, row };
 }
 
 // Times and rows belong to one run.

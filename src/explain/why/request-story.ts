@@ -12,6 +12,7 @@ import { sentences } from '../../words/list.js';
 import * as say from '../words/why-words.js';
 import { disabledVotersAt } from './blocked-writes.js';
 import { whyLong, whyUnanswered } from './held-up.js';
+import { nounOfRequest } from './request-noun.js';
 import { isThroughLeader, type Route } from './routes.js';
 
 /** One line of a waterfall. */
@@ -41,8 +42,6 @@ const MIN_STAGE_RATIO = 0.01;
 /** A request counts as slow at this multiple of the usual latency. */
 const SLOW_FACTOR = 1.25;
 
-const NOUNS: Readonly<Record<string, string>> = { read: 'read', 'stale read': 'stale read' };
-
 /**
  * Explains one row of the recording's request table. There, a step that never happened has the time NaN, and error -1 is
  * success.
@@ -61,7 +60,7 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   const mostDelayed = [...stages].sort((a, b) => excessUs(b, usualUsOf) - excessUs(a, usualUsOf))[0]!;
   const isSlow = route === undefined || tookUs > SLOW_FACTOR * route.medianUs;
   const member = members[columns.member[row]!];
-  const noun = NOUNS[kind] ?? 'write';
+  const noun = nounOfRequest(recording, row);
   const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
   const answeredText = (): string => {
     if (!isSlow) return say.isNormal(noun, route.isThroughLeader);

@@ -15,6 +15,8 @@ const props = defineProps<{ chart: Chart; scene: Scene }>();
 const { nowSec } = player;
 const hovered = ref<HoverTarget>();
 const isDragging = ref(false);
+/** The request under the pointer when it was pressed. The click's own position is rounded, and may be nearer to another dot. */
+let pressedRequest: number | undefined;
 const find = computed(() => props.chart.finder?.(props.scene));
 const label = computed(() => `${props.chart.title}. ${props.chart.summary(props.scene.run)}`);
 const left = computed(() => (Math.min(nowSec.value, props.scene.endSec) / props.scene.endSec) * props.scene.width);
@@ -34,20 +36,20 @@ function press(event: PointerEvent): void {
   if (event.button !== 0) return;
   const point = pointerPosition(event);
   // Pressing a request's dot starts a click, not a drag.
-  if (find.value?.(point)?.request !== undefined) return;
+  pressedRequest = find.value?.(point)?.request;
+  if (pressedRequest !== undefined) return;
   isDragging.value = true;
   (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
   seekTo((point.x / props.scene.width) * props.scene.endSec);
 }
 
-function click(event: MouseEvent): void {
+function click(): void {
   const { recording } = props.scene.run;
-  const request = isDragging.value ? undefined : find.value?.(pointerPosition(event))?.request;
+  const request = pressedRequest;
   isDragging.value = false;
   if (request === undefined) return;
   seekTo((recording.requests.columns.issuedUs[request]! - recording.startUs) / 1e6);
-  // Explanations are about the newest run.
-  if (recording === session.run.value!.recording) openRequest(request);
+  openRequest(recording, request);
 }
 
 function move(event: PointerEvent): void {

@@ -4,6 +4,7 @@
  */
 import { line, type Markish, type RenderFunction, text } from '@observablehq/plot';
 import { sum } from 'd3-array';
+import { nounOfRequest } from '../../explain/why/request-noun.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { RunResult } from '../../run/result.js';
 import { durationText, millisecondsText } from '../../words/duration.js';
@@ -225,21 +226,13 @@ function percentileLines(recording: Recording, { height, limit }: Scene): Markis
  *
  * @param count how many requests the dot stands for
  */
-function requestText({ requests, members }: Recording, row: number, count = 1): string {
-  const { issuedUs, endedUs, member, kind, error } = requests.columns;
-  const name = requests.kinds[kind[row]!] ?? 'request';
+function requestText(recording: Recording, row: number, count = 1): string {
+  const { requests, members } = recording;
+  const { issuedUs, endedUs, member, error } = requests.columns;
   const to = members[member[row]!];
   const took = durationText(endedUs[row]! - issuedUs[row]!);
   const failure = requests.errors[error[row]!];
-  const what = `${KINDS[name] ?? `a ${name}`}${to === undefined ? '' : ` to ${to}`}`;
+  const what = `a ${nounOfRequest(recording, row)}${to === undefined ? '' : ` to ${to}`}`;
   const others = count === 1 ? '' : `, and ${count - 1} more like it`;
   return `${what}: ${failure === undefined ? took : `failed after ${took} (${failure})`}${others}`;
 }
-
-const KINDS: Readonly<Record<string, string>> = {
-  put: 'a write',
-  txn: 'a write',
-  delete: 'a delete',
-  'lease-grant': 'a lease grant',
-  status: 'a status request',
-};

@@ -76,7 +76,7 @@ const diagram = computed(() =>
     toUs: fromUs.value + 2 * spanUs.value,
     scale: scale.value,
     yOf,
-    isHighlighted: followed.value?.includes,
+    followed: followed.value,
   }),
 );
 const left = computed(() => gutter.value + plotWidth.value / 2 - (nowUs.value - fromUs.value) * scale.value);
@@ -209,6 +209,7 @@ onBeforeUnmount(() => observer.disconnect());
       </text>
     </svg>
     <p class="zoom">
+      <small v-if="diagram.isSample" title="There are too many messages to draw. Zoom in to see all of them.">a sample</small>
       <button v-if="followed" type="button" class="all" @click="stopFollowing">all messages</button>
       <button type="button" aria-label="show a longer time" title="show a longer time" @click="widen(2)">−</button>
       <button type="button" aria-label="show a shorter time" title="show a shorter time" @click="widen(0.5)">+</button>
@@ -310,6 +311,10 @@ svg {
   top: -4px;
   display: flex;
   gap: 4px;
+}
+.zoom small {
+  align-self: center;
+  color: var(--soft);
 }
 .zoom button {
   min-height: 26px;

@@ -1,11 +1,12 @@
 /*
  * Computes the geometry of the space-time diagram of a run's messages, in pixels.
  * Each `Way` (one trip of a message, request or response) becomes an arrow. Labels are placed greedily, by descending
- * `rank` (priority), and are dropped where they would overlap.
+ * `rank` (priority), and are dropped where they would overlap. If there are too many ways to draw, the diagram shows a sample.
  */
 import { momentMark } from '../../explain/words/moment-text.js';
 import { lastIndexUntil } from '../../run/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
+import type { FollowedRequest } from './followed-request.js';
 import type { Way, WayPoint, Ways } from './ways.js';
 
 /** A space-time diagram (Lamport 1978) of a stretch of a run: time to the right, one line per member and apiserver. */
@@ -13,6 +14,8 @@ export interface Diagram {
   readonly lives: readonly Lifeline[];
   readonly arrows: readonly Arrow[];
   readonly notes: readonly Note[];
+  /** Whether some ways are left out. */
+  readonly isSample: boolean;
 }
 
 /** A member's line while it has one role. */
@@ -50,12 +53,14 @@ export interface DiagramFrame {
   /** Pixels per µs. */
   readonly scale: number;
   readonly yOf: (endpoint: WayPoint) => number;
-  /** If given, only these ways are labelled. */
-  readonly isHighlighted?: ((way: Way) => boolean) | undefined;
+  /** If given, the ways of this request are always drawn, and only they are labelled. */
+  readonly followed?: FollowedRequest | undefined;
 }
 
 /** Maximum number of arrows to draw. */
-const MAX_ARROWS = 300;
+const MAX_ARROWS = 450;
+/** A sample takes the same number of ways from each of this many slices of time. */
+const SLICES = 45;
 /** A window with fewer arrows than this is easy to read. */
 const FEW_ARROWS = 70;
 /** With over twice `FEW_ARROWS`, only messages of at least this rank are labelled, such as votes and snapshots. */
@@ -77,9 +82,9 @@ export function readableSpanUs(ways: Ways, atUs: number): number {
 
 /** Draws a stretch of a run. x = 0 is at `fromUs`. */
 export function diagramOf(recording: Recording, ways: Ways, frame: DiagramFrame): Diagram {
-  const { fromUs, toUs, scale, yOf, isHighlighted } = frame;
+  const { fromUs, scale, yOf, followed } = frame;
   const x = (atUs: number): number => (atUs - fromUs) * scale;
-  const shown = [...ways.between(fromUs, toUs, MAX_ARROWS), ...ways.ofClients(fromUs, toUs, MAX_ARROWS / 2).ways];
+  const { shown, isSample } = waysToDraw(ways, frame);
   const space = new LabelSpace();
   const notes = notesOf(recording, frame, space);
   const labels = new Map<Way, Arrow['label']>();
@@ -94,7 +99,7 @@ export function diagramOf(recording: Recording, ways: Ways, frame: DiagramFrame)
 
   // Try three positions along each arrow for its label.
   const minRank = shown.length > 2 * FEW_ARROWS ? RANK_IN_CROWD : 2;
-  const wantsLabel = isHighlighted ?? ((way: Way) => way.rank >= minRank);
+  const wantsLabel = followed?.includes ?? ((way: Way) => way.rank >= minRank);
   const labelled = new Set<string>();
   for (const arrow of arrows.toSorted((a, b) => b.way.rank - a.way.rank || a.way.sentUs - b.way.sentUs)) {
     const { way, x1, x2, y1, y2 } = arrow;
@@ -113,7 +118,33 @@ export function diagramOf(recording: Recording, ways: Ways, frame: DiagramFrame)
     lives: lifelinesOf(recording, frame),
     arrows: arrows.map((arrow) => ({ ...arrow, label: labels.get(arrow.way) })),
     notes,
+    isSample,
   };
+}
+
+/** All ways in the frame, or else a sample that covers its whole time and prefers the ways of a high rank. */
+function waysToDraw(
+  ways: Ways,
+  { fromUs, toUs, followed }: DiagramFrame,
+): { shown: readonly Way[]; isSample: boolean } {
+  const during = (sinceUs: number, untilUs: number, maxCount: number): Way[] => [
+    ...ways.between(sinceUs, untilUs, maxCount),
+    ...ways.ofClients(sinceUs, untilUs, maxCount).ways,
+  ];
+  const all = during(fromUs, toUs, MAX_ARROWS + 1);
+  if (all.length <= MAX_ARROWS) return { shown: all, isSample: false };
+
+  const sample: Way[] = [];
+  const sliceUs = (toUs - fromUs) / SLICES;
+  for (let slice = 0; slice < SLICES; slice++) {
+    const sinceUs = fromUs + slice * sliceUs;
+    const begun = during(sinceUs, sinceUs + sliceUs, MAX_ARROWS / 2).filter(({ sentUs }) => sentUs >= sinceUs);
+    sample.push(...begun.sort((a, b) => b.rank - a.rank).slice(0, MAX_ARROWS / SLICES));
+  }
+  for (const atUs of followed?.departuresUs ?? []) {
+    sample.push(...during(atUs, atUs, Number.POSITIVE_INFINITY).filter(followed!.includes));
+  }
+  return { shown: [...new Map(sample.map((way) => [way.key, way])).values()], isSample: true };
 }
 
 /** Tracks the space that labels occupy. */

@@ -13,6 +13,8 @@ import type { Way } from './ways.js';
 export interface FollowedRequest {
   readonly fromUs: number;
   readonly toUs: number;
+  /** The times at which its ways begin. */
+  readonly departuresUs: readonly number[];
   /** Whether a way belongs to the request. */
   readonly includes: (way: Way) => boolean;
 }
@@ -30,6 +32,9 @@ export function followRequest(recording: Recording, row: number): FollowedReques
   return {
     fromUs,
     toUs,
+    departuresUs: [fromUs, columns.executedUs[row]!, ...messages.map(({ sentUs }) => sentUs)].filter(
+      (us) => us <= toUs,
+    ),
     includes: (way) =>
       way.key === `r${row}` ||
       way.key === `a${row}` ||

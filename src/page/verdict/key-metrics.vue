@@ -26,7 +26,7 @@ const slowest = computed(() => {
   const warmUpUs = (result.metrics['warm_up']?.value ?? 0) * 1e6;
   const isInWarmUp = warmUpUs > 0 && endedUs[row]! - recording.startUs < warmUpUs;
   const label = isInWarmUp ? 'max latency, in the warm-up' : 'max latency';
-  return { row, label, text: durationText(endedUs[row]! - issuedUs[row]!) };
+  return { recording, row, label, text: durationText(endedUs[row]! - issuedUs[row]!) };
 });
 const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' : 'instead of'));
 </script>
@@ -44,7 +44,7 @@ const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' :
       <dt>{{ slowest.label }}</dt>
       <dd>
         {{ slowest.text }}
-        <button type="button" class="plain" @click="openRequest(slowest.row)">why?</button>
+        <button type="button" class="plain" @click="openRequest(slowest.recording, slowest.row)">why?</button>
       </dd>
     </div>
   </dl>

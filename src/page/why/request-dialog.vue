@@ -1,26 +1,34 @@
 <!--
   Explains the latency of the request that the user selected, as a waterfall chart: one row per stage of the request, with
-  its duration and the typical duration of that stage.
+  its duration and the typical duration of that stage. The request may belong to the *pinned* run, which the current run is compared
+  with. The cluster plays only the current run, so such a request cannot be watched.
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { requestStory } from '../../explain/why/request-story.js';
+import { routesOf } from '../../explain/why/routes.js';
 import { durationText } from '../../words/duration.js';
 import { followMessages } from '../cluster/view.js';
 import { memberColor } from '../member-color.js';
+import { isPlayground, place } from '../navigation/place.js';
 import { session } from '../session.js';
 import { openedRequest, runRoutes } from '../shown-run.js';
+import { showsStory } from '../story/full-screen.js';
 import WhyDialog from './why-dialog.vue';
 
+const isOfCurrentRun = computed(() => openedRequest.value?.recording === session.run.value?.recording);
+/** Embeds and stories have charts, but no diagram of the messages. */
+const hasClusterCard = computed(() => isPlayground(place.value) && !showsStory.value);
 const story = computed(() => {
-  const row = openedRequest.value;
-  return row === undefined ? undefined : requestStory(session.run.value!.recording, runRoutes.value, row);
+  if (openedRequest.value === undefined) return undefined;
+  const { recording, row } = openedRequest.value;
+  return requestStory(recording, isOfCurrentRun.value ? runRoutes.value : routesOf(recording), row);
 });
 
 const percent = (us: number): string => `${(100 * us) / story.value!.tookUs}%`;
 
 function seeMessages(): void {
-  followMessages(openedRequest.value!);
+  followMessages(openedRequest.value!.row);
   openedRequest.value = undefined;
 }
 </script>
@@ -30,7 +38,7 @@ function seeMessages(): void {
     v-if="story"
     :title="story.title"
     :reason="story.reason"
-    :at-us="story.issuedUs"
+    :at-us="isOfCurrentRun ? story.issuedUs : undefined"
     @close="openedRequest = undefined"
   >
     <table>
@@ -67,13 +75,19 @@ function seeMessages(): void {
         </tr>
       </tfoot>
     </table>
-    <template #actions>
+    <p v-if="!isOfCurrentRun" class="pinned">This request is from the run that yours is compared with. Only your run can be played.</p>
+    <template v-if="isOfCurrentRun && hasClusterCard" #actions>
       <button type="button" @click="seeMessages">See its messages</button>
     </template>
   </WhyDialog>
 </template>
 
 <style scoped>
+.pinned {
+  margin-top: 12px;
+  font-size: 14px;
+  color: var(--soft);
+}
 table {
   width: 100%;
   table-layout: fixed;

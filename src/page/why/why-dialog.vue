@@ -1,6 +1,6 @@
 <!--
   The modal dialog for a "why?" explanation. It opens when it is mounted, and emits `close` when the parent should remove
-  it. "Watch it" plays the run from `atUs`.
+  it. "Watch it" plays the run from `atUs`, if that is given.
 -->
 <script setup lang="ts">
 import { onMounted, useId, useTemplateRef } from 'vue';
@@ -8,7 +8,7 @@ import { unbroken } from '../../words/number.js';
 import { showCluster } from '../cluster/view.js';
 import { player } from '../player.js';
 
-const { atUs } = defineProps<{ title: string; reason: string; atUs: number }>();
+const { atUs } = defineProps<{ title: string; reason: string; atUs: number | undefined }>();
 const emit = defineEmits<{ close: [] }>();
 
 const dialog = useTemplateRef('dialog');
@@ -16,7 +16,7 @@ const titleId = useId();
 onMounted(() => dialog.value!.showModal());
 
 function watchIt(): void {
-  player.seek(atUs);
+  player.seek(atUs!);
   emit('close');
   player.isPlaying.value = true;
   void showCluster();
@@ -32,7 +32,7 @@ function watchIt(): void {
       <footer>
         <button type="button" @click="emit('close')">Close</button>
         <slot name="actions" />
-        <button type="button" class="main" @click="watchIt">Watch it</button>
+        <button v-if="atUs !== undefined" type="button" class="main" @click="watchIt">Watch it</button>
       </footer>
     </div>
   </dialog>
