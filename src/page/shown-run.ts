@@ -2,7 +2,8 @@
  * Values that several views derive from the current run, and the selection of the "why?" dialogs.
  * A *verdict* is a run's result in words. The *pinned* run is the one that the current run is compared with.
  */
-import { computed, ref, watch } from 'vue';
+import { computed, ref, shallowRef, watch } from 'vue';
+import { keyMetricsOf } from '../explain/verdict/key-metrics.js';
 import { verdictOf } from '../explain/verdict/verdict.js';
 import { routesOf } from '../explain/why/routes.js';
 import { storyOf } from '../explain/why/story.js';
@@ -42,6 +43,14 @@ export const currentVerdict = computed(() => {
   const [present, other] = [run, pinned].map(({ text }) => validScenario(text)?.data);
   if (headline.question !== undefined && settingDifferences(present, other).length === 1) return headline;
   return { ...headline, reason: sentences(headline.reason, differencesText(present, other)) };
+});
+
+/** The few metrics that stand below the headline. */
+export const keyMetrics = computed(() => {
+  const run = session.run.value;
+  if (run === undefined) return [];
+  const hasFaults = [run, session.pinned.value].some((each) => each !== undefined && each.settings.faults.length > 0);
+  return keyMetricsOf(run.result, currentVerdict.value?.figure?.metric, { hasFaults });
 });
 
 /** The time of the election that the dialog explains; undefined if the dialog is closed. */

@@ -21,7 +21,7 @@ interface MetricKind {
   readonly label: string;
   readonly help: string;
   /** Whether the value is worth showing; default: always. */
-  readonly matters?: (value: number, metrics: RunResult['metrics']) => boolean;
+  readonly matters?: (value: number, metrics: RunResult['metrics'], hasFaults: boolean) => boolean;
 }
 
 const isAboveZero = (value: number): boolean => value > 0;
@@ -31,6 +31,12 @@ const arePodsCreated = (_: number, metrics: RunResult['metrics']): boolean =>
 
 /** The candidates by priority. A run shows the first `MAX_METRICS` that apply to it. */
 const KINDS: readonly MetricKind[] = [
+  {
+    metric: 'no_writes',
+    label: 'time without writes',
+    help: 'The total time in which writes were stalled or failing, and none succeeded.',
+    matters: (value, _, hasFaults) => hasFaults || value > 0,
+  },
   {
     metric: 'readyz',
     label: 'API server ready after',
@@ -142,14 +148,20 @@ const KINDS: readonly MetricKind[] = [
 const MAX_METRICS = 4;
 
 /** The few metrics that matter beside the answer. */
-export function keyMetricsOf(result: RunResult, headlineMetric: string | undefined): readonly KeyMetric[] {
+export function keyMetricsOf(
+  result: RunResult,
+  headlineMetric: string | undefined,
+  { hasFaults = false } = {},
+): readonly KeyMetric[] {
   // The key metrics stand beside the verdict and the timeline, which begin at 0 s.
   const metrics = { ...result.metrics };
   const elections = leaderChangesSinceStart(metrics);
   if (elections !== undefined) metrics['leader_changes'] = { value: elections, unit: 'count' };
   return KINDS.filter(({ metric, matters }) => {
     const { value, isSecondary } = metrics[metric] ?? {};
-    return value !== undefined && !isSecondary && metric !== headlineMetric && (matters?.(value, metrics) ?? true);
+    return (
+      value !== undefined && !isSecondary && metric !== headlineMetric && (matters?.(value, metrics, hasFaults) ?? true)
+    );
   })
     .slice(0, MAX_METRICS)
     .map(({ metric, label, help }) => ({ metric, label, help, text: metricText({ metrics }, metric)! }));

@@ -8,7 +8,6 @@ import { createApp, nextTick } from 'vue';
 import { parse, stringify } from 'yaml';
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
-import { keyMetricsOf } from '../../explain/verdict/key-metrics.js';
 import { COLORS } from '../../report/colors.js';
 import { sentences } from '../../words/list.js';
 import { secondsAt } from '../charts/time.js';
@@ -17,7 +16,7 @@ import { hashOf, place } from '../navigation/place.js';
 import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
-import { currentVerdict, runStory, ways } from '../shown-run.js';
+import { currentVerdict, keyMetrics, runStory, ways } from '../shown-run.js';
 import { currentAnswer } from '../verdict/more-runs.js';
 import { type DecisiveSeconds, decisiveSeconds, framesOf } from './decisive-seconds.js';
 import { packRun } from './link.js';
@@ -73,7 +72,7 @@ export async function pictureOf(format: PictureFormat, progress: (share: number)
 }
 
 async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWords> {
-  const { settings, recording, result } = session.run.value!;
+  const { settings, recording } = session.run.value!;
   const other = session.pinned.value?.settings;
   const instead = other === undefined ? '' : differingWords(other, settings);
   return {
@@ -82,7 +81,7 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
     reason: sentences(currentVerdict.value!.reason, currentVerdict.value!.cause?.replace(/\n(- )?/g, ' ')),
     scenario: `${plainText(sentenceOf(settings, { data: session.valid.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
     events: events.map(({ atUs, text }) => ({ atSec: secondsAt(recording, atUs), text })),
-    metrics: keyMetricsOf(result, currentVerdict.value!.figure?.metric),
+    metrics: keyMetrics.value,
     link: await shortLink(secondsAt(recording, stopsUs[0]!)),
     version: __VERSION__,
   };

@@ -6,12 +6,13 @@
 import { distanceChange } from '../../explain/sentence/comparison.js';
 import type { Verdict } from '../../explain/verdict/answer.js';
 import { differenceVerdict } from '../../explain/verdict/difference.js';
+import { metricText } from '../../explain/verdict/key-metrics.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import { disablesMember } from '../../model/faults/index.js';
 import { withDrawnTimes } from '../../scenario/fault-times.js';
 import { clockText, durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
+import { capital, sentences } from '../../words/list.js';
 import { ASKED_DELAY_US } from '../lessons/questions.js';
 import { electionsOf } from '../stage/elections.js';
 
@@ -72,11 +73,19 @@ function leaderDiesAnswer(run: JudgedRun, verdict: Verdict): Verdict | undefined
   const failures = ['No request failed', 'One request failed'][failed] ?? `${failed} requests failed`;
   return {
     answer: `${winner} takes over after ${durationText(electedUs - injectedUs)}.`,
-    reason:
-      `${capital(faultText)} at ${clockText(injectedUs - run.recording.startUs)}. ` +
+    reason: sentences(
+      `${capital(faultText)} at ${clockText(injectedUs - run.recording.startUs)}.`,
+      noWritesText(run),
       `${failures}, and the control plane is up after ${durationText(totalSec * 1e6)}.`,
+    ),
     figure: NEW_LEADER,
   };
+}
+
+/** Clients may be unable to write for much longer than the election takes, for example while they wait for a hung leader. */
+function noWritesText({ result, summary }: JudgedRun): string {
+  if (!result.metrics['no_writes']?.value) return '';
+  return `No write succeeded for ${metricText(result, 'no_writes')}${summary.stalls.length > 1 ? ' in total' : ''}.`;
 }
 
 /** How long does an election take? */

@@ -4,15 +4,15 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { keyMetricsOf, metricText } from '../../explain/verdict/key-metrics.js';
+import { metricText } from '../../explain/verdict/key-metrics.js';
 import { slowestRequest } from '../../explain/why/routes.js';
 import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
-import { currentVerdict, openRequest } from '../shown-run.js';
+import { keyMetrics, openRequest } from '../shown-run.js';
 
 const metrics = computed(() => {
   const before = session.compared.value?.result;
-  return keyMetricsOf(session.run.value!.result, currentVerdict.value?.figure?.metric).map((key) => {
+  return keyMetrics.value.map((key) => {
     const was = before && metricText(before, key.metric);
     return { ...key, was: was === key.text ? undefined : was };
   });
