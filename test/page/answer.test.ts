@@ -34,6 +34,17 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
+  test('draws no invalid shapes while it is hidden, as in a collapsed iframe', async () => {
+    const { page } = await open(browser, { hash: '#/ask/election' });
+    await page.locator('rect.failed').first().waitFor();
+    const widths = await page.evaluate<number[]>(`new Promise((done) => {
+      document.querySelector('main').style.display = 'none';
+      const widths = () => [...document.querySelectorAll('rect')].map((rect) => parseFloat(rect.getAttribute('width')));
+      requestAnimationFrame(() => requestAnimationFrame(() => done(widths())));
+    })`);
+    expect(Math.min(...widths)).toBeGreaterThanOrEqual(0);
+  });
+
   test('explains why the leader changed', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     const why = page.getByRole('button', { name: 'Why does m2 lead?' });

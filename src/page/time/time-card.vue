@@ -36,7 +36,8 @@ const MIN_FAILED_PX = 3;
 const frame = ref<SVGSVGElement>();
 const width = ref(1200);
 const observer = new ResizeObserver(([entry]) => {
-  width.value = Math.round(entry!.contentRect.width);
+  // A bar that is being hidden has no width, and no room for its margins.
+  if (entry!.contentRect.width > 2 * MARGIN_PX) width.value = Math.round(entry!.contentRect.width);
 });
 
 const { nowUs } = player;
