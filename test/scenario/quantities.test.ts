@@ -4,7 +4,6 @@ import { assert, expect, test } from 'vitest';
 import { readAssertion } from '../../src/analysis/judging/assertions.js';
 import { quantityPattern, readValue } from '../../src/engine/index.js';
 import { type QuantityKind, UNIT_SIZES } from '../../src/engine/options/unit-names.js';
-import { typedValue } from '../../src/explain/sentence/number-control.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { SearchRange } from '../../src/tools/limit/range.js';
 import { invoke } from '../cli/invoke.js';
@@ -77,17 +76,6 @@ test("limit places the scenario's own rate in bits within a range in bytes", () 
 
 test('an assertion may have a space before its unit', () => {
   expect(readAssertion('wait_p99 < 2 sec', { failures: [] })).toMatchObject({ limit: 2000 });
-});
-
-test.each([
-  ['MB', '700 kB', 0.7],
-  ['s', '2 min', 120],
-  ['ms', '20', 20],
-  ['ms', '1 500', 1500],
-  ['ms', '5ms 10ms', undefined],
-  ['ms', '1 500ms', undefined],
-])('a field of the playground in %s reads %s as %s', (unit, text, value) => {
-  expect(typedValue({ kind: 'number', value: 1, min: 0, max: 9999, step: 1, unit, edit: () => [] }, text)).toBe(value);
 });
 
 test.each([

@@ -39,6 +39,7 @@ function apiservers({ settings }: DescribedScenario): Details {
     text: `${count} API ${count === 1 ? 'server' : 'servers'}`,
     min: isStacked ? 1 : 2,
     max: isStacked ? members.length : 9,
+    isWhole: true,
     edit: (value) => [{ path: 'cluster.apiservers', value }],
   });
   if (!isStacked)

@@ -26,6 +26,8 @@ export interface NumberInput {
   readonly step: number;
   /** `ms`; empty for a count. */
   readonly unit: string;
+  /** Whether only whole numbers make sense. */
+  readonly isWhole?: boolean;
   readonly edit: (value: number) => readonly Edit[];
 }
 

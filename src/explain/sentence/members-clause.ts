@@ -42,6 +42,7 @@ function membersControl(described: DescribedScenario): Control {
     text: count === 1 ? 'only member' : `${count} members`,
     min: 1,
     max: 9,
+    isWhole: true,
     edit: (wanted) => membersEdits(described, wanted),
   });
 }

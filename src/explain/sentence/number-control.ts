@@ -4,8 +4,7 @@
  * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
  */
 
-import { type DurationDistribution, meanUs, readValue } from '../../engine/index.js';
-import { readQuantities } from '../../scenario/sweep/quantity.js';
+import { type DurationDistribution, meanUs } from '../../engine/index.js';
 import type { Control, NumberInput } from './control.js';
 import type { Edit } from './edit.js';
 
@@ -52,12 +51,14 @@ interface CountSetting extends NumberSetting {
   readonly text?: string;
   /** The smallest step; default: 1. */
   readonly finest?: number;
+  readonly isWhole?: boolean;
   readonly edit: (value: number) => readonly Edit[];
 }
 
 export function countControl(setting: CountSetting): Control {
   const { id, label, value, unit = '', text = numberText(value, unit), finest = 1, min = 0, max = 1e6, edit } = setting;
-  const input = { kind: 'number', value, min, max, step: stepOf(value, finest), unit, edit } as const;
+  const { isWhole = false } = setting;
+  const input = { kind: 'number', value, min, max, step: stepOf(value, finest), unit, isWhole, edit } as const;
   return { id, label, text, input };
 }
 
@@ -82,18 +83,6 @@ function stepOf(value: number, finest: number): number {
 export function valueAfter({ value, min, max, step }: NumberInput, steps: number): number {
   const round = Math.round(value / step + steps) * step;
   return Math.max(min, Math.min(max, Number(round.toPrecision(9))));
-}
-
-/** Reads what a person typed: `1,000`, `20`, `1.5 s`, `700 kB`; undefined if it is not a number. */
-export function typedValue({ min, max, unit }: NumberInput, text: string): number | undefined {
-  // `5ms 10ms` and `1 500ms` are lists that have lost their commas, whereas a bare `1 500` has a thousands separator.
-  if (/\S\s+[\d.]/.test(text) && !/^\d{1,3}(\s\d{3})+$/.test(text.trim())) return undefined;
-  const plain = text.replace(/[\s,%]/g, '');
-  const isTime = unit === 'ms' || unit === 's';
-  const time = isTime ? readValue({ type: 'duration' }, plain).value : undefined;
-  const [typed, one] = readQuantities([typeof time === 'number' ? `${time}us` : plain, `1${unit}`]) ?? [];
-  const value = typed && one ? typed.value / one.value : Number(plain);
-  return plain === '' || !Number.isFinite(value) ? undefined : Math.max(min, Math.min(max, value));
 }
 
 /** `30 ms`, `30 to 40 ms`, `about 4 ms`. */

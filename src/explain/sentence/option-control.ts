@@ -50,6 +50,7 @@ export function optionControl(option: OptionDeclaration, written: unknown, bindi
         value: number,
         min: Math.max(1, option.min ?? 1),
         max: option.max ?? 1e6,
+        isWhole: true,
         edit,
       });
     case 'number': {

@@ -1,15 +1,24 @@
-<!-- An inline number that can be dragged sideways, typed, or changed with the arrow keys. -->
+<!-- An inline number that can be dragged sideways, typed, or changed with the arrow keys. A refused text stays in its field. -->
 <script setup lang="ts">
-import { nextTick, ref } from 'vue';
+import { nextTick, onBeforeUnmount, ref, watch } from 'vue';
 import type { NumberInput } from '../../explain/sentence/control.js';
-import { typedValue, valueAfter } from '../../explain/sentence/number-control.js';
+import { valueAfter } from '../../explain/sentence/number-control.js';
+import type { TypedNumber } from '../../explain/sentence/typed-number.js';
 
-const { input, text } = defineProps<{ label: string; text: string; input: NumberInput }>();
+const { input, text, read } = defineProps<{
+  label: string;
+  text: string;
+  input: NumberInput;
+  /** Reads a typed text, or refuses it. */
+  read: (typed: string) => TypedNumber;
+}>();
 const emit = defineEmits<{
   /** `continues` is true for every change after the first of one drag or one held key. */
   change: [value: number, input: NumberInput, continues: boolean];
   /** Whether the number is being dragged. */
   hold: [isHeld: boolean];
+  /** Why the typed text is refused; empty when that no longer applies. */
+  refuse: [problem: string];
 }>();
 
 const STEP_PX = 4;
@@ -18,6 +27,7 @@ const word = ref<HTMLElement>();
 const field = ref<HTMLInputElement>();
 /** The content of the text field; undefined unless the user is typing. */
 const typed = ref<string>();
+const isRefused = ref(false);
 const widthPx = ref<number>();
 let drag: { readonly x: number; readonly input: NumberInput; value: number; hasMoved: boolean } | undefined;
 
@@ -46,24 +56,51 @@ function release(): void {
   drag = undefined;
   if (widthPx.value !== undefined) emit('hold', false);
   widthPx.value = undefined;
-  if (wasClick) void startTyping(String(input.value));
+  if (wasClick) void startTyping();
 }
 
-async function startTyping(start: string): Promise<void> {
-  typed.value = start;
+/** Opens the field. Without a first character, it shows the value with its unit, selected. */
+async function startTyping(firstCharacter?: string): Promise<void> {
+  typed.value = firstCharacter ?? `${input.value}${input.unit}`;
   await nextTick();
   field.value?.focus();
-  if (start === String(input.value)) field.value?.select();
+  if (firstCharacter === undefined) field.value?.select();
 }
 
-async function finishTyping(shouldApply: boolean): Promise<void> {
+function applyTyped(): void {
   if (typed.value === undefined) return;
-  const value = typedValue(input, typed.value);
+  // An empty field leaves the value as it is.
+  const result = typed.value.trim() === '' ? { value: input.value } : read(typed.value);
+  if ('problem' in result) {
+    setProblem(result.problem);
+    return;
+  }
+  void closeField();
+  if (result.value !== input.value) emit('change', result.value, input, false);
+}
+
+async function closeField(): Promise<void> {
   typed.value = undefined;
-  if (shouldApply && value !== undefined && value !== input.value) emit('change', value, input, false);
+  setProblem('');
   await nextTick();
   word.value?.focus();
 }
+
+function setProblem(problem: string): void {
+  if (problem !== '' || isRefused.value) emit('refuse', problem);
+  isRefused.value = problem !== '';
+}
+
+// A refused text is dropped when the number changes in another way.
+watch(
+  () => input.value,
+  () => {
+    if (!isRefused.value) return;
+    typed.value = undefined;
+    setProblem('');
+  },
+);
+onBeforeUnmount(() => setProblem(''));
 
 const STEPS: Readonly<Record<string, number>> = {
   ArrowUp: 1,
@@ -77,8 +114,8 @@ const STEPS: Readonly<Record<string, number>> = {
 function key(event: KeyboardEvent): void {
   if (event.ctrlKey || event.metaKey || event.altKey) return;
   const steps = STEPS[event.key];
-  if (event.key === 'Enter') void startTyping(String(input.value));
-  else if (/^[\d.]$/.test(event.key)) void startTyping(event.key);
+  if (event.key === 'Enter') void startTyping();
+  else if (/^[\d.,-]$/.test(event.key)) void startTyping(event.key);
   else if (steps !== undefined) {
     const value = valueAfter(input, steps * (event.shiftKey ? 10 : 1));
     if (value !== input.value) emit('change', value, input, event.repeat);
@@ -94,10 +131,11 @@ function key(event: KeyboardEvent): void {
     v-model="typed"
     inputmode="decimal"
     :aria-label="label"
+    :aria-invalid="isRefused"
     :style="{ width: `${Math.max(2, typed.length) + 1}ch` }"
-    @keydown.enter.prevent="finishTyping(true)"
-    @keydown.esc.prevent="finishTyping(false)"
-    @blur="finishTyping(true)"
+    @keydown.enter.prevent="applyTyped"
+    @keydown.esc.prevent="closeField"
+    @blur="applyTyped"
   >
   <span
     v-else
@@ -135,5 +173,9 @@ input {
   border: 0;
   border-radius: 6px;
   padding: 0 4px;
+}
+input[aria-invalid="true"] {
+  color: var(--trouble);
+  outline: 2px solid var(--trouble);
 }
 </style>

@@ -11,6 +11,7 @@ import type { MenuChoice, NumberInput } from '../../explain/sentence/control.js'
 import type { Edit } from '../../explain/sentence/edit.js';
 import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
 import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.js';
+import { checkTypedNumber } from '../../explain/sentence/typed-number.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { session, validScenario } from '../session.js';
 import ChoiceMenu from './choice-menu.vue';
@@ -67,6 +68,13 @@ function setNumber(value: number, input: NumberInput, continues: boolean): void 
   void session.edit(input.edit(value), { continues });
 }
 
+/** Reads what is typed into a number's field. */
+function readerOf(id: string, input: NumberInput) {
+  return (typed: string) => checkTypedNumber(described.value.text, { id, input }, typed);
+}
+/** Why the number that was last typed is refused; empty if it is not. */
+const refusal = ref('');
+
 const line = ref<HTMLElement>();
 const heightPx = ref<number>();
 
@@ -113,6 +121,8 @@ function choose({ edits }: MenuChoice): void {
             :label="part.label"
             :text="part.text"
             :input="part.input"
+            :read="readerOf(part.id, part.input)"
+            @refuse="refusal = $event"
             @change="setNumber"
             @hold="hold"
           />
@@ -206,6 +216,9 @@ h1[inert] {
 .note {
   margin-top: 8px;
   max-width: 1200px;
+}
+.refusal {
+  color: var(--trouble);
 }
 /* Takes no room, so that nothing moves when it appears. */
 .removal {

@@ -115,7 +115,9 @@ export function planOf(
   };
 }
 
-const endsOf = ({ from, to }: SweepForm): readonly string[] => [from, to].map((end) => end.replace(/\s/g, ''));
+/** Drops the spaces around a number, before its unit, and between its thousands. `1 5ms` keeps its space, and is refused. */
+const endsOf = ({ from, to }: SweepForm): readonly string[] =>
+  [from, to].map((end) => end.trim().replace(/\s+(?=[^\d\s.]|\d{3}(?!\d))/g, ''));
 
 /** What is wrong with the form itself. The scenario's own checks find the rest, such as a wrong unit. */
 function formProblem(form: SweepForm, settings: SweepSettings): string | undefined {

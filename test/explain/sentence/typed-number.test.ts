@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest';
+import type { NumberInput } from '../../../src/explain/sentence/control.js';
+import { applyEdits } from '../../../src/explain/sentence/edit.js';
+import { sentenceOf } from '../../../src/explain/sentence/sentence.js';
+import { checkTypedNumber, typedValue } from '../../../src/explain/sentence/typed-number.js';
+import { read, SHIPPED } from './shipped.js';
+
+const inputIn = (unit: string): NumberInput => ({
+  kind: 'number',
+  value: 1,
+  min: 0,
+  max: 9999,
+  step: 1,
+  unit,
+  edit: () => [],
+});
+
+function numbersOf(text: string): readonly { readonly id: string; readonly input: NumberInput }[] {
+  const { settings, data } = read(text);
+  return sentenceOf(settings, { data }).flatMap((part) =>
+    typeof part !== 'string' && part.input.kind === 'number' ? [{ id: part.id, input: part.input }] : [],
+  );
+}
+
+test.each([
+  ['MB', '700 kB', 0.7],
+  ['s', '2 min', 120],
+  ['s', '700ms', 0.7],
+  ['ms', '20', 20],
+  ['ms', '10 s', 10_000],
+  ['ms', '1 500', 1500],
+  ['ms', '1,500 ms', 1500],
+  ['%', '2.5 %', 2.5],
+  ['', '.5', 0.5],
+])('a field in "%s" reads %s as %s', (unit, text, value) => {
+  expect(typedValue(inputIn(unit), text)).toEqual({ value });
+});
+
+test.each([
+  ['ms', '7,5', 'as in 7.5'],
+  ['s', '0,500', 'as in 0.500'],
+  ['ms', '1,5000', 'as in 1.5000'],
+  ['ms', '5ms 10ms', 'Expected'],
+  ['ms', '1 500ms', 'Expected'],
+  ['ms', '5%', 'Expected'],
+  ['', '5%', 'Expected'],
+  ['', '0x10', 'Expected'],
+  ['ms', '-5', 'Expected'],
+  ['ms', '-5ms', 'Expected'],
+])('a field in "%s" refuses %s', (unit, text, reason) => {
+  expect(typedValue(inputIn(unit), text)).toEqual({ problem: expect.stringContaining(reason) });
+});
+
+test('a number is refused if the scenario would round it', () => {
+  const text =
+    'name: test\nnetwork: { members: { egress: { delay: 30ms } } }\nworkload: { kind: kube-apiserver-init }\n';
+  const delay = numbersOf(text).find(({ input }) => input.value === 30)!;
+  expect(checkTypedNumber(text, delay, '7.5')).toEqual({ value: 7.5 });
+  expect(checkTypedNumber(text, delay, '7.5004')).toHaveProperty('problem');
+});
+
+test('every number in the shipped scenarios accepts its own text, and no accepted number makes a scenario invalid', {
+  tags: 'long',
+}, () => {
+  let accepted = 0;
+  for (const text of SHIPPED.values()) {
+    for (const number of numbersOf(text)) {
+      const { value, unit, step, edit } = number.input;
+      expect(checkTypedNumber(text, number, `${value}${unit}`), number.id).toEqual({ value });
+      for (const near of [0, value + step, value + 0.5, 100 * value]) {
+        const typed = checkTypedNumber(text, number, String(Number(near.toPrecision(6))));
+        if ('problem' in typed) continue;
+        expect(() => read(applyEdits(text, edit(typed.value)))).not.toThrow();
+        accepted++;
+      }
+    }
+  }
+  expect(accepted).toBeGreaterThan(SHIPPED.size);
+});
