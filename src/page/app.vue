@@ -9,6 +9,7 @@ import AccuracyView from './accuracy/accuracy-view.vue';
 import EmbedView from './embed/embed-view.vue';
 import LessonList from './lessons/lesson-list.vue';
 import LessonView from './lessons/lesson-view.vue';
+import { keepDrafts } from './navigation/draft.js';
 import { followAddress } from './navigation/open-place.js';
 import { isPlayground, place } from './navigation/place.js';
 import RunningNotice from './navigation/running-notice.vue';
@@ -19,17 +20,14 @@ import { content } from './report/content.js';
 import { showsReport, startReport } from './report/opened.js';
 import ReportSections from './report/report-sections.vue';
 import { session } from './session.js';
-import { restoreSaved } from './share/save.js';
 import SharePanel from './share/share-panel.vue';
 import { showsStory } from './story/full-screen.js';
 import StoryView from './story/story-view.vue';
 import RequestDialog from './why/request-dialog.vue';
 
+keepDrafts();
 if (content === undefined) followAddress();
-else {
-  restoreSaved();
-  startReport();
-}
+else startReport();
 
 const isReady = computed(() => {
   if (showsReport.value) return !content?.isOneRun;

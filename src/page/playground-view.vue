@@ -4,9 +4,10 @@
   use this view too; `content` is defined only in a report.
 -->
 <script setup lang="ts">
-import { computed, nextTick, useTemplateRef } from 'vue';
+import { computed, nextTick, onBeforeUnmount, onMounted, useTemplateRef } from 'vue';
 import ChartsCard from './charts/charts-card.vue';
 import ClusterCard from './cluster/cluster-card.vue';
+import { onUndoKey } from './cluster/keys.js';
 import EditorPanel from './editor/editor-panel.vue';
 import { QUESTIONS } from './lessons/questions.js';
 import { notice } from './navigation/open-place.js';
@@ -41,6 +42,10 @@ const sweepName = computed(() => {
 /** A sweep takes the place of the single run. */
 const showsSweep = computed(() => isSweeping.value && !openedCounterexample.value);
 const verdict = useTemplateRef('verdict');
+
+// The cluster's card handles all shortcuts, but a sweep and an exercise do not show that card.
+onMounted(() => addEventListener('keydown', onUndoKey));
+onBeforeUnmount(() => removeEventListener('keydown', onUndoKey));
 
 async function reveal(): Promise<void> {
   isAnswerHidden.value = false;

@@ -1,4 +1,4 @@
-/* The page's global keyboard shortcuts, for playback, full screen and undo. */
+/* The page's global keyboard shortcuts, for playback, full screen, undo and redo. */
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { beginStory, canBeStory } from '../story/full-screen.js';
@@ -10,6 +10,7 @@ export const KEYS: readonly { readonly keys: string; readonly text: string }[] =
   { keys: 'Shift ← →', text: 'previous or next election' },
   { keys: 'F', text: 'full screen' },
   { keys: 'Ctrl Z', text: 'undo the last change' },
+  { keys: 'Ctrl Shift Z', text: 'redo it' },
   { keys: 'Home End', text: 'start or end of the run' },
   { keys: 'Page Up Page Down', text: 'a twentieth of the time bar, when it has the focus' },
   { keys: '+ − 0', text: 'zoom the time bar in, out, and back, when it has the focus' },
@@ -27,11 +28,7 @@ const ACTIVATED_BY_SPACE = 'button, a, summary, [role=button]';
  */
 export function onKey(event: KeyboardEvent): void {
   const { key, shiftKey, target } = event;
-  if (isUndo(event)) {
-    event.preventDefault();
-    void session.undo();
-    return;
-  }
+  onUndoKey(event);
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || !(target instanceof Element)) return;
   if (target.closest(HANDLES_KEYS) !== null) return;
   const slider = target.closest('[role=slider], [role=spinbutton]');
@@ -42,10 +39,16 @@ export function onKey(event: KeyboardEvent): void {
   action();
 }
 
-/** Whether a key press undoes a scenario change. In a text field, it undoes typing instead. */
-function isUndo({ key, ctrlKey, metaKey, shiftKey, altKey, target, defaultPrevented }: KeyboardEvent): boolean {
-  const isPressed = key.toLowerCase() === 'z' && (ctrlKey || metaKey) && !shiftKey && !altKey && !defaultPrevented;
-  return isPressed && target instanceof Element && target.closest('input, textarea, [contenteditable]') === null;
+/** Handles Ctrl+Z, and Ctrl+Shift+Z or Ctrl+Y. A text field handles these keys itself, to undo typing. */
+export function onUndoKey(event: KeyboardEvent): void {
+  const { ctrlKey, metaKey, shiftKey, altKey, target } = event;
+  if (!(ctrlKey || metaKey) || altKey || event.defaultPrevented) return;
+  if (!(target instanceof Element) || target.closest('input, textarea, [contenteditable]') !== null) return;
+  const key = event.key.toLowerCase();
+  const isRedo = (key === 'z' && shiftKey) || (key === 'y' && ctrlKey);
+  if (key !== 'z' && !isRedo) return;
+  event.preventDefault();
+  void (isRedo ? session.redo() : session.undo());
 }
 
 function actionOf(key: string, isShifted: boolean): (() => void) | undefined {

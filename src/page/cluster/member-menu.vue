@@ -6,6 +6,7 @@
 import { computed, nextTick, ref } from 'vue';
 import { valueAt } from '../../run/recording/lookup.js';
 import { ROLES } from '../../run/recording/recording.js';
+import YamlError from '../editor/yaml-error.vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import {
@@ -27,6 +28,7 @@ const position = ref({ left: '0px', top: '0px' });
 const durationSec = ref<number>(10);
 
 const { nowUs, nowSec } = player;
+const hasErrors = computed(() => session.errors.value.length > 0);
 const name = computed(() => session.run.value!.recording.members[member.value] ?? '');
 const offered = computed(() => {
   const state = session.run.value!.recording.states[member.value];
@@ -71,7 +73,8 @@ async function undo(fault: InjectedFault): Promise<void> {
 <template>
   <div ref="menu" popover class="menu" role="dialog" :aria-label="`change ${name}`" :style="position">
     <p class="when">{{ name }} at {{ nowSec.toFixed(2) }} s</p>
-     <button v-for="each in offered" :key="each.action" type="button" @click="inject(each)">{{ each.text }}</button>
+    <YamlError class="blocked" @show="menu!.hidePopover()">Fix it before you add or remove a fault.</YamlError>
+    <button v-for="each in offered" :key="each.action" type="button" :disabled="hasErrors" @click="inject(each)">{{ each.text }}</button>
     <label>
       for
       <select v-model="durationSec">
@@ -80,7 +83,7 @@ async function undo(fault: InjectedFault): Promise<void> {
     </label>
     <template v-if="activeFaults.length > 0">
       <hr>
-      <button v-for="fault in activeFaults" :key="fault.number" type="button" @click="undo(fault)">
+      <button v-for="fault in activeFaults" :key="fault.number" type="button" :disabled="hasErrors" @click="undo(fault)">
         Undo: {{ fault.text }} at {{ ((fault.atUs - session.run.value!.recording.startUs) / 1e6).toFixed(2) }} s
       </button>
     </template>
@@ -133,5 +136,12 @@ hr {
   border: 0;
   border-top: 1px solid var(--line);
   margin: 8px 10px;
+}
+.blocked {
+  padding: 0 10px 6px;
+}
+button:disabled {
+  opacity: 0.45;
+  pointer-events: none;
 }
 </style>

@@ -37,10 +37,13 @@ const theme = EditorView.theme({
   '.cm-lintRange-error': { backgroundImage: 'none', textDecoration: 'underline wavy var(--trouble)' },
   '.cm-lintRange-warning': { backgroundImage: 'none', textDecoration: 'underline wavy var(--soft)' },
   '.diagnostic': {
-    paddingLeft: '2ch',
+    display: 'block',
+    padding: '0 0 4px 2ch',
     color: 'var(--trouble)',
     font: '13px "Inter Variable", sans-serif',
   },
+  '.diagnostic > span': { display: 'block' },
+  '.diagnostic > .details': { color: 'var(--soft)' },
 });
 
 /** Few colours, so that errors stand out. */

@@ -2,7 +2,7 @@
  * Keeps the URL (the *address*) and the playground in sync: navigating opens the scenario that the URL names, and editing
  * the scenario writes it back into the URL.
  * A `Place` is a route, parsed from the URL fragment. A *packed* run is a scenario and a playback time, compressed for a
- * URL. The *pinned* scenario is the one that it is compared with.
+ * URL. The *pinned* scenario is the one that it is compared with. A change that the URL does not hold yet is a *draft* (draft.ts).
  */
 import { ref, watch } from 'vue';
 import { parseEmbed } from '../embed/embed.js';
@@ -10,20 +10,21 @@ import { QUESTIONS } from '../lessons/questions.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
-import { restoreQuestion, shownRun } from '../share/question.js';
+import { isExercise, ownQuestion, restoreQuestion, shownRun } from '../share/question.js';
 import { openingUs } from '../stage/elections.js';
 import { restoreSweep, sharedSweep } from '../sweep/shown-sweep.js';
-import { panel } from './panel.js';
-import { isPlayground, type Place, place, updateUrl } from './place.js';
+import { endDraft, leaveDraft, resumeDraft } from './draft.js';
+import { isAlreadyShown, isPlayground, type Place, place, updateUrl } from './place.js';
 import { SHIPPED } from './shipped.js';
 
 /** What the reader should know about the link that was opened; empty if nothing. */
 export const notice = ref('');
 
-/** The `contentKey` of what was last opened from the URL. */
-let openedKey = '';
-/** The packed run that this page wrote into the address itself. */
-let written = '';
+/** The `contentKey` of what was opened from the URL; undefined once the page has written a change into the URL. */
+let openedKey: string | undefined;
+
+/** How long a person has to pause before a typed question is written into the URL, ms. Browsers limit how often the URL changes. */
+const QUESTION_PAUSE_MS = 300;
 
 /** The number of `open` calls in progress. The URL is not rewritten until all have finished. */
 let pendingOpens = 0;
@@ -31,8 +32,11 @@ let pendingOpens = 0;
 /** Starts the synchronisation. Call it once. */
 export function followAddress(): void {
   watch(place, open, { immediate: true });
-  // `panel` is watched because the user may have typed a question into the share panel before closing it.
-  watch([session.run, session.pinned, session.isRunning, player.isPlaying, panel, sharedSweep], writeAddress);
+  watch([session.run, session.pinned, session.isRunning, player.isPlaying, sharedSweep], writeAddress);
+  watch([ownQuestion, isExercise], (_now, _before, onCleanup) => {
+    const timer = setTimeout(writeAddress, QUESTION_PAUSE_MS);
+    onCleanup(() => clearTimeout(timer));
+  });
 }
 
 /** What an embed is about: a question, a scenario that ships, or a packed run. Undefined if it is none of them. */
@@ -44,9 +48,8 @@ export function placeOfSource(source: string): Place | undefined {
 
 async function open(wanted: Place): Promise<void> {
   const next = wanted.kind === 'embed' ? placeOfSource(parseEmbed(wanted.address).source) : wanted;
-  if (wanted.kind === 'run' && wanted.packed === written) return;
-  // A lesson shows runs of its own, so the way back from it has to open the address again.
-  written = '';
+  if (isAlreadyShown(wanted)) return;
+  leaveDraft();
   restoreQuestion({});
   restoreSweep(undefined);
   if (next === undefined || !isPlayground(next)) return;
@@ -72,7 +75,9 @@ async function openNamed(next: Place): Promise<void> {
   if (text === undefined) throw new BadLink(`This version of etcdsim has no ${next.kind} called "${name}".`);
   restoreQuestion({});
   openedKey = contentKey({ text, pinned });
-  await session.open(text, pinned, { isPaired: true });
+  const played = session.open(text, pinned, { isPaired: true });
+  resumeDraft();
+  await played;
   const run = session.run.value;
   if (run?.text === text) player.seek(openingUs(run.recording, player.elections.value));
 }
@@ -94,6 +99,7 @@ async function openLink(packed: string): Promise<void> {
   if (sweepProblem !== '')
     notice.value = `The sweep in this link has an error, so this is a single run. ${sweepProblem}`;
   openedKey = contentKey({ ...shared, sweep: sharedSweep.value });
+  resumeDraft();
   await played;
   if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
 }
@@ -106,17 +112,19 @@ export async function packShown(): Promise<string | undefined> {
 
 /** After a change of the scenario, and while a sweep is open, the address holds the run itself. */
 async function writeAddress(): Promise<void> {
-  const [run, shown] = [session.run.value, shownRun()];
+  const shown = shownRun();
   if (shown === undefined || pendingOpens > 0 || session.isRunning.value || !isPlayground(place.value)) return;
-  if (written === '' && contentKey(shown) === openedKey) return;
+  if (contentKey(shown) === openedKey && place.value.draft === undefined) return;
   const packed = await packRun(shown);
-  const isOutdated = run !== session.run.value || shown.sweep !== sharedSweep.value;
-  if (isOutdated || pendingOpens > 0 || !isPlayground(place.value)) return;
-  // The first change gets a history entry of its own, so that the back button undoes all of them.
-  const newEntry = written === '';
-  written = packed;
+
+  // The page may have changed meanwhile. If the text has errors, it is not the one that is shown, and remains a draft.
+  const now = shownRun();
+  const isCurrent = now !== undefined && contentKey(now) === contentKey(shown) && shown.text === session.text.value;
+  if (!isCurrent || pendingOpens > 0 || !isPlayground(place.value)) return;
+  openedKey = undefined;
   notice.value = '';
-  updateUrl({ kind: 'run', packed }, { newEntry });
+  // The first change gets a history entry of its own, so that the back button undoes all of them.
+  updateUrl({ kind: 'run', packed }, { newEntry: endDraft() });
 }
 
 /** A string that changes whenever the content of a link does, apart from its playback time. */

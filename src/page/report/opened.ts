@@ -9,7 +9,13 @@ import { registerPlugIns } from '../../explain/read-scenario.js';
 import { unpackRecording } from '../../explain/recording/packed.js';
 import type { ScenarioRun } from '../../explain/report/content.js';
 import { textOfRun } from '../../explain/report/run-list.js';
+import { leaveDraft, resumeDraft } from '../navigation/draft.js';
+import { withoutDraft } from '../navigation/place.js';
+import { player } from '../player.js';
 import { session, validScenario } from '../session.js';
+import { restoreQuestion } from '../share/question.js';
+import type { SavedContent } from '../share/save.js';
+import { restoreSweep } from '../sweep/shown-sweep.js';
 import { cacheFindings } from '../verdict/experiments.js';
 import { content } from './content.js';
 
@@ -34,7 +40,8 @@ export const openedFailures = computed(() => {
 /** Shows what the address names: `#run=3` is a run, anything else the report's text. */
 async function openFromUrl(): Promise<void> {
   if (content === undefined) return;
-  const named = /^#run=(\d+)$/.exec(location.hash)?.[1];
+  leaveDraft();
+  const named = /^#run=(\d+)$/.exec(withoutDraft(location.hash))?.[1];
   const index = content.isOneRun ? 0 : Number(named ?? Number.NaN);
   if (!(index < content.runs.length)) {
     opened.value = undefined;
@@ -57,10 +64,22 @@ async function openFromUrl(): Promise<void> {
       known,
       recording: await unpackRecording(packed),
     });
-  } else await session.open(textOfRun(content, run));
+  } else await openScenario(textOfRun(content, run));
   if (session.run.value === undefined) return;
+  if ('scenario' in run) resumeDraft();
   opened.value = index;
   scrollTo({ top: 0 });
+}
+
+/** Simulates a scenario. A report that was saved from the page also gets back its question, comparison, sweep and playback time. */
+async function openScenario(text: string): Promise<void> {
+  const { shared } = content as SavedContent;
+  if (shared === undefined) return session.open(text);
+  restoreQuestion(shared);
+  await session.open(text, shared.pinned, shared);
+  restoreSweep(shared.sweep, { isExercise: shared.hidesAnswer });
+  const recording = session.run.value?.recording;
+  if (recording !== undefined) player.seek(recording.startUs + shared.atS * 1e6);
 }
 
 /** Registers the report's plug-ins, and starts following the URL. */

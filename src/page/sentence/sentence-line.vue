@@ -13,6 +13,7 @@ import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
 import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.js';
 import { checkTypedNumber } from '../../explain/sentence/typed-number.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
+import YamlError from '../editor/yaml-error.vue';
 import { session, validScenario } from '../session.js';
 import ChoiceMenu from './choice-menu.vue';
 import NumberWord from './number-word.vue';
@@ -153,9 +154,10 @@ function choose({ edits }: MenuChoice): void {
         <button v-else class="add screen-only" type="button" @click="session.unpin()">stop comparing</button>
       </template>
     </h1>
-    <p v-if="errors.length > 0" class="note" role="status">
-      The YAML has an error. Until it is fixed, this is the last valid scenario.
-    </p>
+    <p v-if="refusal" class="note refusal" role="alert">{{ refusal }}</p>
+    <YamlError v-if="errors.length > 0" class="note">
+      Until it is fixed, the page shows the last valid scenario, which cannot be changed here.
+    </YamlError>
     <p v-else-if="pinnedSentence && !differences?.isAll" class="note">Compared with: {{ plainText(pinnedSentence) }}</p>
   </div>
 </template>

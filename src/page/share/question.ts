@@ -52,11 +52,11 @@ export function shownRun(): SharedRun | undefined {
   const question = ownQuestion.value.trim();
   const sweep = sharedSweep.value;
   return {
-    // A sweep follows an edit at once, without waiting for the single run.
-    text: sweep === undefined ? run.text : session.valid.value!.text,
+    // An edit counts at once, even if its run is still in progress or was stopped.
+    text: run.schedule === undefined ? session.valid.value!.text : run.text,
     sweep,
     atS: player.nowSec.value,
-    pinned: ((sweep && session.counterpart.value) ?? session.pinned.value)?.text,
+    pinned: (session.counterpart.value ?? session.pinned.value)?.text,
     ...(session.isPaired.value && { isPaired: true }),
     version: __VERSION__,
     ...(question !== '' && { question, hidesAnswer: isExercise.value }),

@@ -2,22 +2,19 @@
  * Downloads from the page. A saved *report* is a copy of this single-file page with the scenario embedded as JSON.
  * `content` is that JSON if the running page is itself a report.
  */
-import { watch } from 'vue';
 import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
 import { runSection } from '../../explain/report/run-section.js';
-import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { type PlayedRun, session } from '../session.js';
 import { plainVerdict } from '../shown-run.js';
-import { restoreSweep } from '../sweep/shown-sweep.js';
 import { findings } from '../verdict/experiments.js';
 import { headlineOf } from '../verdict/headline.js';
 import type { SharedRun } from './link.js';
-import { restoreQuestion, shownRun } from './question.js';
+import { shownRun } from './question.js';
 
 /** A report that the page saves has all that a link would have. */
-interface SavedContent extends ReportContent {
+export interface SavedContent extends ReportContent {
   readonly shared?: SharedRun | undefined;
 }
 
@@ -40,7 +37,7 @@ export function fileNameOf(scenarioName: string): string {
 /** Saves a run as a report: this page with the scenario in it, which plays the run again wherever it is opened. */
 export function saveReport(run: PlayedRun): void {
   const shared = shownRun();
-  // While a sweep is open, its scenario may be newer than the run.
+  // The scenario may be newer than the run.
   const isOfThisRun = shared?.text === run.text;
   const own: SavedContent = {
     shared,
@@ -66,19 +63,6 @@ export function saveReport(run: PlayedRun): void {
     content: own,
   });
   saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
-}
-
-/** If this file was saved from the page, shows the question, the comparison, the sweep and the moment that it was saved with. */
-export function restoreSaved(): void {
-  const shared = (content as SavedContent | undefined)?.shared;
-  if (shared === undefined) return;
-  restoreQuestion(shared);
-  const restore = async (): Promise<void> => {
-    restoreSweep(shared.sweep, { isExercise: shared.hidesAnswer });
-    if (shared.pinned !== undefined) await session.open(shared.text, shared.pinned, shared);
-    player.seek(session.run.value!.recording.startUs + shared.atS * 1e6);
-  };
-  watch(session.run, restore, { once: true, flush: 'post' });
 }
 
 /** The page as it was before it showed anything. */

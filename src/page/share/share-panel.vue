@@ -8,6 +8,7 @@ import { computed, nextTick, ref, useTemplateRef, watch } from 'vue';
 import { saveCharts } from '../charts/save-charts.js';
 import { animationOf } from '../cluster/animation.js';
 import { clusterView } from '../cluster/view.js';
+import YamlError from '../editor/yaml-error.vue';
 import { packShown } from '../navigation/open-place.js';
 import { panel } from '../navigation/panel.js';
 import { hashOf, isPlayground, place } from '../navigation/place.js';
@@ -26,14 +27,14 @@ import { fileNameOf, saveFile, saveReport } from './save.js';
 
 const { run, replication } = session;
 const box = useTemplateRef('box');
-const file = computed(() => `${fileNameOf((plan.value?.scenario ?? run.value?.settings)?.name ?? '')}.yaml`);
+const file = computed(() => `${fileNameOf(session.valid.value?.settings.name ?? '')}.yaml`);
 const replicationFlag = computed(() => (replication.value === 0 ? '' : ` --replication ${replication.value}`));
 const command = computed(() =>
   plan.value
     ? `etcdsim sweep ${file.value} ${plan.value.options}`
     : `etcdsim run ${file.value}${replicationFlag.value}`,
 );
-const text = (): string => (plan.value ?? run.value)?.text ?? '';
+const text = (): string => session.text.value;
 
 async function link(): Promise<string> {
   const packed = await packShown();
@@ -109,6 +110,9 @@ watch(place, (now) => {
     @keydown.esc="close"
   >
     <h2><span id="share-title">Share this {{ plan ? 'sweep' : 'run' }}</span> <button type="button" class="plain" @click="close">Close</button></h2>
+    <YamlError>
+      Links, reports and images show the last valid scenario. The scenario file has the text as you typed it.
+    </YamlError>
     <p v-if="isSweeping && !plan" class="trouble">The sweep has an error, so only the single run is shared.</p>
     <div class="field">
       <label for="share-question">Your own question (optional)</label>

@@ -7,6 +7,7 @@ import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
 import { sweepFigure, sweepRatioFigure } from '../../explain/report/sweep-report.js';
 import { figureSvg } from '../../report/figure.js';
 import { unbroken } from '../../words/number.js';
+import YamlError from '../editor/yaml-error.vue';
 import { session } from '../session.js';
 import CommandLine from '../share/command-line.vue';
 import CopyButton from '../share/copy-button.vue';
@@ -103,6 +104,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
         <button type="button" :disabled="cells.length === 0" @click="saveCsv">CSV</button>
         <button type="button" :disabled="!chart" @click="saveChart">SVG</button>
       </div>
+      <YamlError>The sweep uses the last valid scenario.</YamlError>
       <p v-if="problem" class="problem" role="alert">{{ problem }}</p>
       <p v-if="plan?.warnings[0]" class="warning">Warning: {{ plan.warnings[0] }}</p>
     </form>

@@ -14,6 +14,8 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
   const sentence = (page: Page) => page.locator('h1');
   const distance = (page: Page) => page.getByRole('spinbutton', { name: /one-way egress delay/ });
   const answer = async (page: Page) => String(await page.locator('.verdict .reason p').first().textContent());
+  /** Until a change has been run, the address only names its draft. */
+  const hasDraft = (url: URL): boolean => url.hash.includes('/draft-');
   const says = (page: Page, text: string | RegExp) => sentence(page).filter({ hasText: text }).waitFor();
 
   test('dragging a number updates the summary', async () => {
@@ -89,12 +91,12 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'by pick leader' }).click();
-    await page.waitForURL((url) => url.hash !== SMALL_RUN);
+    await page.waitForURL((url) => url.hash !== SMALL_RUN && !hasDraft(url));
     for (const ms of [31, 32]) {
       const address = page.url();
       await distance(page).press('ArrowUp');
       await says(page, `${ms}\u00a0ms`);
-      await page.waitForURL((url) => url.href !== address);
+      await page.waitForURL((url) => url.href !== address && !hasDraft(url));
       const { text, pinned } = await unpackRun(page.url().split('#/run/')[1]!);
       expect(pinned).toBe(text.replace('pick-leader', 'round-robin'));
       expect(await answer(page)).not.toContain('egress.delay');

@@ -1,0 +1,99 @@
+/*
+ * Keeps what the user has typed for as long as the URL (the *address*) does not hold it.
+ *
+ * The address holds a scenario only if it is valid and its run has ended, and the address of a report never holds one. Anything newer
+ * is a *draft*: the editor's text and the user's own question. Every keystroke stores the draft in this tab, and the address gets a
+ * suffix that names it, as in `#/ask/election/draft-k3x9`. A reload and the back button therefore find the draft, whereas a shared
+ * link, which has no suffix, opens what was shared. Other tabs do not have the draft, and ignore the suffix.
+ */
+import { watch } from 'vue';
+import { session } from '../session.js';
+import { isExercise, ownQuestion } from '../share/question.js';
+import { panel } from './panel.js';
+import { addDraftToUrl, isPlayground, place } from './place.js';
+import { readFromTab, storeInTab } from './tab-storage.js';
+
+interface Draft {
+  readonly text: string;
+  readonly question: string;
+  readonly isExercise: boolean;
+}
+
+/** What the address opens without a draft, as JSON. Undefined while nothing is open, or something else is being opened. */
+let addressed: string | undefined;
+/** Names the draft of the current history entry. Undefined until the first change, which creates that entry. */
+let draftId: string | undefined;
+/** Whether a reload would lose a draft, because the browser has refused to store it. */
+let isDraftAtRisk = false;
+
+const keyOf = (id: string): string => `etcdsim draft ${id}`;
+const newDraftId = (): string => Math.random().toString(36).slice(2);
+
+function currentDraft(): string {
+  const draft: Draft = { text: session.text.value, question: ownQuestion.value, isExercise: isExercise.value };
+  return JSON.stringify(draft);
+}
+
+/** Starts storing drafts. Call it once. */
+export function keepDrafts(): void {
+  watch([session.text, ownQuestion, isExercise], storeDraft, { flush: 'sync' });
+  // The browser asks the user before it discards the page.
+  addEventListener('beforeunload', (event) => {
+    if (isDraftAtRisk) event.preventDefault();
+  });
+}
+
+function storeDraft(): void {
+  if (addressed === undefined || !isPlayground(place.value)) return;
+  const draft = currentDraft();
+  const isNamed = place.value.draft !== undefined;
+  if (draft === addressed && !isNamed) return;
+  const newEntry = draftId === undefined;
+  draftId ??= newDraftId();
+  isDraftAtRisk = !storeInTab(keyOf(draftId), draft) && draft !== addressed;
+  if (place.value.draft !== draftId) addDraftToUrl(draftId, { newEntry });
+}
+
+/** Call it before another scenario is opened, whose text must not overwrite the draft. */
+export function leaveDraft(): void {
+  addressed = undefined;
+  draftId = undefined;
+}
+
+/** Call it as soon as the session has the text that the address names. It restores the address's draft, if this tab has it. */
+export function resumeDraft(): void {
+  const id = isPlayground(place.value) ? place.value.draft : undefined;
+  const draft = id === undefined ? undefined : storedDraft(id);
+  const opened = currentDraft();
+  if (draft !== undefined) {
+    draftId = id;
+    ownQuestion.value = draft.question;
+    isExercise.value = draft.isExercise;
+    if (draft.text !== session.text.value) void session.replaceText(draft.text);
+    if (session.errors.value.length > 0) panel.value = 'yaml';
+  }
+  addressed = opened;
+}
+
+function storedDraft(id: string): Draft | undefined {
+  try {
+    const { text, question, isExercise: hidesAnswer } = JSON.parse(readFromTab(keyOf(id)) ?? '');
+    const isDraft = typeof text === 'string' && typeof question === 'string';
+    return isDraft ? { text, question, isExercise: hidesAnswer === true } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Call it when the address is about to hold the current text and question.
+ *
+ * @returns whether this is the first change, which needs a history entry of its own
+ */
+export function endDraft(): boolean {
+  const isFirstChange = draftId === undefined;
+  draftId ??= newDraftId();
+  addressed = currentDraft();
+  isDraftAtRisk = false;
+  return isFirstChange;
+}
