@@ -25,7 +25,7 @@ property('a cell that ends before its fault is injected is flagged in every outp
     const out = emptyFolder();
     const read = (name: string) => readFileSync(join(out, name), 'utf8');
     const { stdout } = await bench.etcdsim('sweep', ...args, '--baseline', '50ms', '--out', out);
-    expect(stdout.replace(/\s+/g, ' ')).toContain('never met faults[0]');
+    expect(stdout.replace(/\s+/g, ' ')).toContain('runs ended before faults[0]');
     expect(stdout).toMatch(/^1 ms .* not comparable/m);
     for (const name of ['sweep.svg', 'paper.svg']) expect(read(name)).toContain('>*<');
     expect(read('sweep.csv')).toMatch(new RegExp(`,not_injected$.*^1,[^\\n]*,${replications}$`, 'ms'));

@@ -84,8 +84,8 @@ stop: { after: 60s }
     const designs = ['--set', 'faults[0].for=20s', '--vary', 'faults[0].at=500ms,100s'];
     const options = [...designs, '--set', stop, '--replications', '2'];
     const text = (await invokeOn('compare', scenario, ...options, '--jobs', '1')).stdout.replace(/\s+/g, ' ');
-    expect(text).toContain('With faults[0].at = 100 s, 2 of 2 never met');
-    expect(text.match(/never met/g)).toHaveLength(1);
+    expect(text).toContain('With faults[0].at = 100 s, 2 of 2 runs ended before');
+    expect(text.match(/runs ended before/g)).toHaveLength(1);
   });
 
   test("limit's answer names the abort", async () => {

@@ -63,7 +63,7 @@ describe('an admin operation that etcd refuses', () => {
     const winner = /slower|times as/;
     const { stdout } = await command('sweep', ...args);
     expect(stdout.split('\n\n')[0]).not.toMatch(winner);
-    expect(stdout).toContain('not as planned');
+    expect(stdout).toContain('not injected');
     expect((await command('sweep', ...args, '--set', 'expect=[operations_refused = 1]')).stdout).toMatch(winner);
   });
 
