@@ -43,8 +43,8 @@ export interface SweepPlan {
   readonly document: unknown;
   /** The first replication of every cell comes first, so that the whole curve is there early. */
   readonly runs: readonly PlannedRun[];
-  /** Plans with the same key have the same runs, and differ only in how they show them. */
-  readonly runsKey: string;
+  /** Plans with the same key have the same cells. They differ only in their replications, and in how they show them. */
+  readonly cellsKey: string;
   /** The balancers, if there are two, and then the values of the setting. */
   readonly baselines: readonly NamedBaseline[];
   readonly baseline: NamedBaseline;
@@ -106,7 +106,7 @@ export function planOf(
     scenario,
     document,
     runs: plannedRuns(scenario.sweep, { replications }).sort((a, b) => a.replication - b.replication),
-    runsKey: JSON.stringify([text, set, scenario.sweep.axes, replications]),
+    cellsKey: JSON.stringify([text, set, scenario.sweep.axes]),
     baselines,
     baseline,
     metric: form.metric || undefined,

@@ -5,6 +5,7 @@ import { ref, shallowRef } from 'vue';
 import type { CellResult } from '../../analysis/judging/cell.js';
 import { readableAssertions } from '../../analysis/judging/cell-assertions.js';
 import { withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
+import type { PlannedRun } from '../../analysis/sweep/planned-runs.js';
 import { SimulationThread } from '../simulation-thread.js';
 import { errorText, type SweepPlan } from './plan.js';
 
@@ -17,6 +18,11 @@ const threads = Array.from(
 /** Results are shown at most this often, since each time all statistics are computed again. */
 const SHOW_MS = 250;
 
+/** Finished runs by `runKey`. Plans that differ only in their number of replications share them. */
+type Results = Map<string, Pick<CellResult, 'metrics' | 'conditions'>>;
+
+const runKey = ({ cell, replication }: PlannedRun): string => JSON.stringify([cell, replication]);
+
 /** The runs of one plan. After a stop, it resumes with those that are missing. */
 export class RunningSweep {
   private readonly plan: SweepPlan;
@@ -24,16 +30,17 @@ export class RunningSweep {
   readonly cells = shallowRef<readonly CellResult[]>([]);
   readonly isRunning = ref(false);
   readonly failure = ref('');
-  private readonly results = new Map<number, CellResult>();
+  private readonly results: Results;
   private timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(plan: SweepPlan) {
+  constructor(plan: SweepPlan, results: Results) {
     this.plan = plan;
+    this.results = results;
   }
 
   async start(): Promise<void> {
     const { text, set, runs } = this.plan;
-    const pending = runs.filter(({ index }) => !this.results.has(index));
+    const pending = runs.filter((run) => !this.results.has(runKey(run)));
     this.isRunning.value = true;
     this.failure.value = '';
     const work = async (thread: SimulationThread): Promise<void> => {
@@ -52,7 +59,7 @@ export class RunningSweep {
         }
         if (reply?.kind !== 'ran') return;
         const { result, conditions } = reply;
-        this.results.set(run.index, { ...run, metrics: result.metrics, ...(conditions && { conditions }) });
+        this.results.set(runKey(run), { metrics: result.metrics, ...(conditions && { conditions }) });
         this.timer ??= setTimeout(() => this.show(), SHOW_MS);
       }
     };
@@ -65,18 +72,28 @@ export class RunningSweep {
     if (this.isRunning.value) for (const thread of threads) thread.stop();
   }
 
-  private show(): void {
+  /** Brings `cells` up to date. */
+  show(): void {
     clearTimeout(this.timer);
     this.timer = undefined;
-    const runs = [...this.results.values()].sort((a, b) => a.index - b.index);
+    const runs = this.plan.runs
+      .filter((run) => this.results.has(runKey(run)))
+      .map((run) => ({ ...run, ...this.results.get(runKey(run))! }))
+      .sort((a, b) => a.index - b.index);
     this.cells.value = withoutAssertedRefusals(runs, readableAssertions(this.plan));
   }
 }
 
 const recent = new LRUCache<string, RunningSweep>({ max: 8 });
+const recentResults = new LRUCache<string, Results>({ max: 8 });
 
-/** The runs of a plan. Another metric or baseline needs no new runs, and neither does going back to an earlier form. */
+/** The runs of a plan. Another metric or baseline needs no new runs, and more replications need only the additional runs. */
 export function runningSweepOf(plan: SweepPlan): RunningSweep {
-  if (!recent.has(plan.runsKey)) recent.set(plan.runsKey, new RunningSweep(plan));
-  return recent.get(plan.runsKey)!;
+  const results = recentResults.get(plan.cellsKey) ?? new Map();
+  recentResults.set(plan.cellsKey, results);
+  const key = `${plan.runs.length} ${plan.cellsKey}`;
+  const sweep = recent.get(key) ?? new RunningSweep(plan, results);
+  recent.set(key, sweep);
+  sweep.show();
+  return sweep;
 }

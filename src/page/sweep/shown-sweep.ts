@@ -4,6 +4,7 @@
  */
 
 import { computed, ref, shallowRef, watch } from 'vue';
+import { RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
 import { focusOf } from '../../report/sweep-focus.js';
 import { session } from '../session.js';
 import { currentVerdict, plainVerdict } from '../shown-run.js';
@@ -18,7 +19,11 @@ export const startsByItself = ref(false);
 
 export const form = shallowRef(BLANK_FORM);
 
+/** Whether the user or a link has set the number of runs. Until then, it follows the scenario. */
+let areRunsChosen = false;
+
 export function changeForm(change: Partial<SweepForm>): void {
+  areRunsChosen ||= 'replications' in change;
   form.value = { ...form.value, ...change };
 }
 
@@ -64,12 +69,18 @@ export function toggleSweep(): void {
   if (isSweeping.value) fitFormToScenario();
 }
 
-/** A new form begins with the first useful setting, and so does one whose setting an edit has removed from the scenario. */
 function fitFormToScenario(): void {
   const scenario = session.valid.value;
-  if (scenario === undefined || sweepSettings.value.paths.includes(form.value.path)) return;
-  const own = scenario.settings.client.balancer.name;
+  if (scenario === undefined) return;
+  const { client, faults } = scenario.settings;
+  const own = client.balancer.name;
   if (form.value === BLANK_FORM && own !== BLANK_FORM.balancer) changeForm({ otherBalancer: own });
+  if (!areRunsChosen) {
+    form.value = { ...form.value, replications: faults.length > 0 ? RUNS_WITH_FAULTS : BLANK_FORM.replications };
+  }
+
+  // A new form begins with the first useful setting, and so does one whose setting an edit has removed from the scenario.
+  if (sweepSettings.value.paths.includes(form.value.path)) return;
   const [first] = sweepSettings.value.useful();
   if (first !== undefined) chooseSetting(first);
 }
@@ -90,6 +101,7 @@ export function restoreSweep(
   { isExercise }: { readonly isExercise?: boolean | undefined } = {},
 ): string {
   form.value = shared ?? BLANK_FORM;
+  areRunsChosen = shared !== undefined;
   isSweeping.value = shared !== undefined;
   startsByItself.value = plan.value !== undefined && plan.value.runs.length <= MAX_UNASKED_RUNS && !isExercise;
   const problem = formProblem.value;

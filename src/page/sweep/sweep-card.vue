@@ -1,10 +1,11 @@
 <!-- The playground's sweep: the form and the equivalent command on one side, the chart and the answer on the other, and the tables below. -->
 <script setup lang="ts">
-import { computed, onMounted, onUnmounted, ref, useTemplateRef, watch } from 'vue';
+import { computed, nextTick, onMounted, onUnmounted, ref, useTemplateRef, watch } from 'vue';
 import { comparisonTable } from '../../explain/report/comparison-table.js';
 import { sweepAnswer } from '../../explain/report/sweep-answer.js';
 import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
 import { sweepFigure, sweepRatioFigure } from '../../explain/report/sweep-report.js';
+import { isAboutSame, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
 import { figureSvg } from '../../report/figure.js';
 import { unbroken } from '../../words/number.js';
 import YamlError from '../editor/yaml-error.vue';
@@ -13,7 +14,7 @@ import CommandLine from '../share/command-line.vue';
 import CopyButton from '../share/copy-button.vue';
 import { fileNameOf, saveFile } from '../share/save.js';
 import ComparedTable from './compared-table.vue';
-import { csvOf, toSweptScenario } from './plan.js';
+import { csvOf, MAX_REPLICATIONS, toSweptScenario } from './plan.js';
 import { type RunningSweep, runningSweepOf } from './running-sweep.js';
 import { changeForm, form, formProblem, plan, startsByItself, toggleSweep } from './shown-sweep.js';
 import SweepFields from './sweep-form.vue';
@@ -73,9 +74,26 @@ const swept = computed(() =>
 /** The results once all runs are done. Partial results are plotted, but no conclusion is drawn from them. */
 const finished = computed(() => (isDone.value ? swept.value : undefined));
 const answer = computed(() => finished.value && sweepAnswer(finished.value));
-const tables = computed(() => (finished.value ? comparisonsOf(finished.value).map(comparisonTable) : []));
+const comparisons = computed(() => (finished.value ? comparisonsOf(finished.value) : []));
+const tables = computed(() => comparisons.value.map(comparisonTable));
 const ratios = computed(() => finished.value && sweepRatioFigure(finished.value));
 const figure = computed(() => (form.value.showsRatios && ratios.value) || (swept.value && sweepFigure(swept.value)));
+
+/** The number of runs that is offered if a row of the main table shows neither a difference nor that there is none. */
+const moreReplications = computed((): number | undefined => {
+  const { replications } = form.value;
+  const isUndecided = comparisons.value[0]?.rows.some(
+    ({ outcome, paired }) => outcome.kind === 'no-significant-difference' && !isAboutSame(paired!),
+  );
+  if (!isUndecided || replications >= MAX_REPLICATIONS) return undefined;
+  return Math.min(MAX_REPLICATIONS, Math.max(RUNS_WITH_FAULTS, 2 * replications));
+});
+
+async function runMore(replications: number): Promise<void> {
+  changeForm({ replications });
+  await nextTick();
+  void sweep.value?.start();
+}
 
 /** The chart is drawn for the room that it has, so that its text keeps its size. */
 const MIN_CHART_PX = 300;
@@ -119,6 +137,10 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
       </button>
       <p role="status">
         <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.reason) }}</template>
+      </p>
+      <p v-if="moreReplications" class="undecided">
+        The runs do not decide every comparison.
+        <button class="plain" type="button" @click="runMore(moreReplications)">Run each {{ moreReplications }} times</button>
       </p>
     </div>
     <ComparedTable v-for="table in tables" :key="table.title" class="whole" :table="table" />
@@ -165,6 +187,9 @@ button:disabled {
 .warning {
   flex: 1;
   font-size: 13px;
+  color: var(--soft);
+}
+.undecided {
   color: var(--soft);
 }
 .problem {

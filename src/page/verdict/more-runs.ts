@@ -3,25 +3,33 @@
  * run.
  * If a run is *pinned* for comparison, they test whether the difference is significant. Otherwise they try *alternatives*
  * (small changes, such as another balancer), and give the *range* of the headline's metric. A *pair* is one run of each of
- * two scenarios with the same replication number.
+ * two scenarios with the same replication number. If the pairs do not decide a comparison, the user can ask for more.
  */
 
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
-import { compareValues, isUndecided } from '../../analysis/judging/comparison.js';
 import { isCutShort } from '../../analysis/judging/cut-short.js';
 import { applyEdits } from '../../explain/sentence/edit.js';
 import {
+  type Alternative,
   type AlternativeComparison,
   alternativesOf,
-  compare,
   mostInformative,
 } from '../../explain/verdict/alternatives.js';
 import { CUT_SHORT, significanceText } from '../../explain/verdict/difference.js';
+import {
+  meansClause,
+  type PairedResult,
+  pairedResultOf,
+  pairsText,
+  RUNS_WITH_FAULTS,
+  SAME_RATIO,
+  sameClause,
+} from '../../explain/verdict/paired-result.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import type { MetricValue, RunResult } from '../../run/result.js';
-import { counted } from '../../words/number.js';
+import { capital } from '../../words/list.js';
 import type { PlayableScenario } from '../known-runs.js';
 import { type PlayedRun, session, validScenario } from '../session.js';
 import { currentVerdict, plainVerdict } from '../shown-run.js';
@@ -31,8 +39,8 @@ import { runCache, SimulationThread } from '../simulation-thread.js';
 const RUNS = 20;
 /** Minimum number of runs for a range. */
 const MIN_RUNS = 5;
-/** Runs of an alternative, each beside a run of the scenario with the same random numbers. */
-const PAIRS = 5;
+/** The number of pairs with which a comparison begins. */
+const FIRST_PAIRS = 5;
 /** A run with more events gets no replications. The limits are in events, not time, so that all machines show the same. */
 const MAX_EVENTS = 500_000;
 /** The budget for all runs behind the range, so that longer scenarios get fewer runs. */
@@ -44,14 +52,23 @@ const thread = new SimulationThread();
 const range = ref('');
 /** What the most telling alternative would have given, in the metric of `plainVerdict`. */
 export const comparison = shallowRef<AlternativeComparison>();
-/** The headline if the difference from the pinned run may be due to chance or to unanswered requests, and otherwise empty. */
-const chanceAnswer = ref('');
+/** The headline if further pairs do not bear out the difference that the pinned run shows, and otherwise empty. */
+const correctedAnswer = ref('');
+
+/** The offer to add pairs to an undecided comparison. */
+interface Offer {
+  /** How many pairs there will be in all. */
+  readonly pairs: number;
+  /** Runs them; undefined while they are running. */
+  readonly accept?: () => void;
+}
+export const offer = shallowRef<Offer>();
 
 /** The headline, corrected by the replications so far, and the line below it, which gives their spread. */
 export const currentAnswer = computed((): { readonly answer: string; readonly range: string } => {
   const { answer = '', isDifference = false } = currentVerdict.value ?? {};
   if (!isDifference) return { answer, range: range.value };
-  if (chanceAnswer.value) return { answer: chanceAnswer.value, range: range.value };
+  if (correctedAnswer.value) return { answer: correctedAnswer.value, range: range.value };
   return { answer, range: range.value || 'in this one run; others may differ' };
 });
 
@@ -71,13 +88,13 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
       stop();
       range.value = '';
       comparison.value = undefined;
-      chanceAnswer.value = '';
+      correctedAnswer.value = '';
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
       // A report stores a recording because its run takes long. It is simulated again only when the reader asks.
       if (run.known !== undefined) return;
       if (isForDifferences && pinned === undefined) return;
       current = new MoreRuns(run);
-      void current.start();
+      current.start();
     },
     { immediate: true },
   );
@@ -86,7 +103,27 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
 
 function stop(): void {
   current = undefined;
+  offer.value = undefined;
   thread.stop();
+}
+
+/** One round of a comparison. */
+interface Stage {
+  readonly pairs: number;
+  /** Whether these pairs are enough for a conclusion. If they are not, only an undecided result is shown. */
+  readonly isFinal: boolean;
+}
+
+/** Runs the pairs of a stage, and shows their result. Resolves to true if that result is undecided. */
+type Comparing = (stage: Stage) => Promise<boolean>;
+
+/** The headline and the line below it, in place of what the one pair on the page suggests. */
+function correctionOf(result: PairedResult, figure: VerdictMetric): readonly [answer: string, range: string] {
+  const pairs = pairsText(result);
+  if (result.conclusion === 'undecided') return ['Undecided: the difference may be chance.', `${pairs} do not decide`];
+  if (result.conclusion === 'same')
+    return [`${capital(sameClause(figure))}.`, `within ${100 * SAME_RATIO} % in ${pairs}`];
+  return [`On average, ${meansClause(result, figure)}.`, `significant in ${pairs}`];
 }
 
 /** The background work for one displayed run. It ends early once it is no longer `current`. */
@@ -97,6 +134,10 @@ class MoreRuns {
   /** The event count of the largest run so far. */
   private peakEvents: number;
   private pause: Promise<void> | undefined;
+  /** The runs that need no click. Runs that the user asks for wait until these are done, since all share one thread. */
+  private unasked: Promise<void> | undefined;
+  /** The alternatives that are still of interest; undefined: all. */
+  private alternatives: readonly Alternative[] | undefined;
 
   constructor(run: PlayedRun) {
     this.run = run;
@@ -104,17 +145,47 @@ class MoreRuns {
     this.peakEvents = run.events;
   }
 
-  async start(): Promise<void> {
+  start(): void {
+    this.unasked = this.runUnasked();
+  }
+
+  private async runUnasked(): Promise<void> {
     const { figure } = currentVerdict.value ?? {};
-    const pinned = session.pinned.value;
     if (figure === undefined) return;
-    if (pinned !== undefined && pinned.text !== this.run.text) {
-      await this.testSignificance(pinned, figure);
-      return;
-    }
-    await this.tryAlternatives();
+    const pinned = session.pinned.value?.text === this.run.text ? undefined : session.pinned.value;
+    const compare: Comparing = (stage) =>
+      pinned ? this.compareWithPinned(pinned, figure, stage) : this.tryAlternatives(stage);
+
+    // With faults, the first pairs can only show that more are needed, and those follow without a click.
+    const hasFaults = [this.run, pinned].some((run) => run !== undefined && run.settings.faults.length > 0);
+    const isUndecided = await compare({ pairs: FIRST_PAIRS, isFinal: !hasFaults });
+    if (isUndecided && hasFaults) offer.value = { pairs: RUNS_WITH_FAULTS };
+    else if (isUndecided) this.offerMore(compare, FIRST_PAIRS);
+    if (pinned === undefined) await this.findRange(figure);
+    if (hasFaults) await this.extend(compare, RUNS_WITH_FAULTS);
+  }
+
+  private async findRange(figure: VerdictMetric): Promise<void> {
     const runs = Math.min(RUNS, Math.floor(MAX_TOTAL_EVENTS / this.peakEvents));
-    if (runs >= MIN_RUNS && (await this.replicateUpTo(runs))) range.value = rangeText(this.values(figure), figure);
+    if (runs < MIN_RUNS || !(await this.replicateUpTo(runs))) return;
+    range.value = rangeText(this.values(figure).slice(0, runs), figure);
+  }
+
+  /** Repeats a comparison with more pairs. */
+  private async extend(compare: Comparing, pairs: number): Promise<void> {
+    const isUndecided = await compare({ pairs, isFinal: true });
+    if (!this.isCurrent) return;
+    if (isUndecided) this.offerMore(compare, pairs);
+    else offer.value = undefined;
+  }
+
+  private offerMore(compare: Comparing, pairsSoFar: number): void {
+    const pairs = Math.max(RUNS, 2 * pairsSoFar);
+    const accept = (): void => {
+      offer.value = { pairs };
+      void this.unasked?.then(() => this.extend(compare, pairs));
+    };
+    offer.value = { pairs, accept };
   }
 
   private get isCurrent(): boolean {
@@ -125,53 +196,61 @@ class MoreRuns {
     return this.results.map(({ metrics }) => exactValue(metrics[metric]));
   }
 
-  /** Finds out whether the difference from the pinned run is significant. */
-  private async testSignificance(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
-    const pairs = await this.pairsWith(pinned.text, figure);
-    if (pairs === undefined) return;
-    if (pairs.isCutShort) {
-      chanceAnswer.value = CUT_SHORT.answer;
+  /** Finds out whether the run differs from the pinned run, and corrects the headline if its one pair is misleading. */
+  private async compareWithPinned(pinned: PlayedRun, figure: VerdictMetric, stage: Stage): Promise<boolean> {
+    const found = await this.pairsWith(pinned.text, figure, stage.pairs);
+    if (found === undefined) return false;
+    if (found.isCutShort) {
+      correctedAnswer.value = CUT_SHORT.answer;
       range.value = CUT_SHORT.reason;
-      return;
+      return false;
     }
-    const compared = compareValues(figure.metric, pairs.own, pairs.others);
-    const isChance = compared.outcome.kind === 'no-significant-difference';
-    if (isChance)
-      chanceAnswer.value = isUndecided(compared)
-        ? 'Undecided: the difference may be chance.'
-        : 'No significant difference.';
-    range.value = isChance ? `in ${counted(PAIRS, 'pair')} of runs` : significanceText(pairs.own, pairs.others, figure);
+    const result = pairedResultOf({ values: found.own, reference: found.others }, figure);
+    const isUndecided = result.conclusion === 'undecided';
+    if (!isUndecided && !stage.isFinal) return false;
+    const isBorneOut = result.conclusion === 'different' && result.isFirstTypical;
+    [correctedAnswer.value, range.value] = isBorneOut
+      ? ['', significanceText(found.own, found.others, figure)]
+      : correctionOf(result, figure);
+    return isUndecided;
   }
 
-  private async tryAlternatives(): Promise<void> {
+  /** Compares the scenario with its alternatives. Once the user has been offered more pairs, only the shown alternative gets them. */
+  private async tryAlternatives({ pairs, isFinal }: Stage): Promise<boolean> {
     const { figure } = plainVerdict.value ?? {};
-    if (figure === undefined) return;
+    if (figure === undefined) return false;
     const comparisons: AlternativeComparison[] = [];
-    for (const alternative of alternativesOf(this.run.settings, figure)) {
+    for (const alternative of this.alternatives ?? alternativesOf(this.run.settings, figure)) {
       // Building the alternative's scenario blocks the page, so wait in case the user is dragging a number.
-      if (!this.isCached(PAIRS - 1)) await this.debounce();
-      if (!this.isCurrent) return;
-      const pairs = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure);
-      if (pairs !== undefined && !pairs.isCutShort) comparisons.push(compare(alternative, pairs, figure));
+      if (!this.isCached(FIRST_PAIRS - 1)) await this.debounce();
+      if (!this.isCurrent) return false;
+      const found = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure, pairs);
+      if (found === undefined || found.isCutShort) continue;
+      comparisons.push({ alternative, ...pairedResultOf({ values: found.others, reference: found.own }, figure) });
     }
-    if (this.isCurrent) comparison.value = mostInformative(comparisons);
+    const best = mostInformative(comparisons);
+    if (!this.isCurrent || best === undefined) return false;
+    const isUndecided = best.conclusion === 'undecided';
+    if (isFinal) this.alternatives = [best.alternative];
+    if (isFinal || isUndecided) comparison.value = best;
+    return isUndecided;
   }
 
-  /** The metric in `PAIRS` runs of this scenario and of `text`; undefined if a run has no exact value, or is too long. */
-  private async pairsWith(text: string, figure: VerdictMetric) {
+  /** The metric in `count` runs of this scenario and of `text`; undefined if a run has no exact value, or is too long. */
+  private async pairsWith(text: string, figure: VerdictMetric, count: number) {
     const other = validScenario(text);
     const others: MetricValue[] = [];
-    for (let offset = 0; offset < PAIRS; offset++) {
+    for (let offset = 0; offset < count; offset++) {
       const found = (await this.resultOf(other, offset))?.metrics[figure.metric];
       if (found === undefined || found.isLowerBound || this.peakEvents > 2 * MAX_EVENTS) return undefined;
       others.push(found);
     }
-    if (!(await this.replicateUpTo(PAIRS))) return undefined;
+    if (!(await this.replicateUpTo(count))) return undefined;
     const own = this.values(figure)
-      .slice(0, PAIRS)
+      .slice(0, count)
       .filter((value) => value !== undefined);
-    if (own.length < PAIRS) return undefined;
-    const ownMetrics = this.results.slice(0, PAIRS).map(({ metrics }) => metrics[figure.metric]);
+    if (own.length < count) return undefined;
+    const ownMetrics = this.results.slice(0, count).map(({ metrics }) => metrics[figure.metric]);
     return { own, others: others.map(({ value }) => value), isCutShort: isCutShort(ownMetrics, others) };
   }
 

@@ -2,7 +2,9 @@ import { DAMAGE_KINDS, isCount, WHOLE_RUN } from '../../../src/analysis/judging/
 import { waitsOf } from '../../../src/analysis/judging/experiments/waits.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { comparisonText } from '../../../src/explain/verdict/alternatives.js';
+import type { VerdictMetric } from '../../../src/explain/verdict/answer.js';
 import { differenceText } from '../../../src/explain/verdict/difference.js';
+import type { PairedResult } from '../../../src/explain/verdict/paired-result.js';
 import { rangeText } from '../../../src/explain/verdict/range.js';
 import { amountClause, missingClause } from '../../../src/explain/words/damage-words.js';
 import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
@@ -116,9 +118,10 @@ function comparisonParagraphs(): readonly string[] {
     { metric: 'throughput', unit: 'rate' },
     { metric: 'api_calls_failed', unit: 'count' },
   ] as const;
-  const alternative = { before: 'With ', phrase: 'pick leader', edits: [] };
-  const instead = (value: number, figure: Parameters<typeof comparisonText>[1], isChance = false): string =>
-    `With pick leader${comparisonText({ alternative, value, change: 1, isChance }, figure)}`;
+  const typical = { conclusion: 'different', pairs: 5, mean: 28.4, referenceMean: 40, isFirstTypical: true } as const;
+  const instead = (value: number, figure: VerdictMetric, result: Partial<PairedResult> = {}): string =>
+    `With pick leader${comparisonText({ ...typical, value, ...result }, figure)}`;
+  const results = [{}, { isFirstTypical: false }, { conclusion: 'same' }, { conclusion: 'undecided' }] as const;
   return [
     paragraph('a change', [
       ...[-31, -1, 1, 2].map((difference) => differenceText(difference, errors, 'The change')),
@@ -126,7 +129,7 @@ function comparisonParagraphs(): readonly string[] {
     ]),
     paragraph('an alternative', [
       ...COUNTS.map((value) => instead(value, errors)),
-      ...figures.flatMap((figure) => [instead(31, figure), instead(31, figure, true)]),
+      ...figures.flatMap((figure) => results.map((result) => instead(31, figure, result))),
     ]),
     paragraph(
       'more runs',

@@ -1,0 +1,150 @@
+/*
+ * What the playground says first has to hold up when more runs are made. The oracle is the same scenario with 30 replications.
+ * A *pair* is one run of each of two scenarios with the same random numbers.
+ */
+
+import { mean } from 'd3-array';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { QUESTIONS } from '../../src/page/lessons/questions.js';
+import { packRun } from '../../src/page/share/link.js';
+import { simulate } from '../../src/page/simulate.js';
+import { durationText } from '../../src/words/duration.js';
+import { linkTo, open, startChromium } from './chromium.js';
+import { recorded } from './recorded.js';
+
+const ORACLE_RUNS = 30;
+/** A sweep takes far longer than other steps. The deadline of the test still applies. */
+const UNTIL_DONE = { timeout: 0 };
+
+const OPENING = QUESTIONS[0]!.scenario;
+
+/** One write with so much jitter that five pairs cannot tell the balancers apart. */
+const noisy = (balancer: string): string => `name: noisy
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 30ms, jitter: 29ms } } }
+client: { balancer: ${balancer} }
+workload: { kind: sequential, operations: put, count: 1 }
+`;
+
+function meanOf(text: string, metric: string): number {
+  return mean(Array.from({ length: ORACLE_RUNS }).keys(), (replication) => {
+    const reply = simulate({ text, replication, version: 'test', record: false });
+    if (reply.kind !== 'ran') throw new Error('the scenario has errors');
+    return reply.result.metrics[metric]!.value;
+  })!;
+}
+
+const plain = (text: string | null): string => String(text).replace(/\s+/g, ' ').trim();
+
+/** The line about an alternative, once no more runs are under way for it. */
+async function alternativeOn(page: Page): Promise<string> {
+  const line = page.locator('.other', { hasText: /\w/, hasNotText: 'Running' });
+  return plain(await line.textContent(UNTIL_DONE));
+}
+
+/** Runs the sweep. @returns the last column of its main table, such as `faster` */
+async function sweepResults(page: Page): Promise<readonly string[]> {
+  await page.getByRole('button', { name: 'Run', exact: true }).click();
+  const table = page.getByRole('table').first();
+  await table.waitFor(UNTIL_DONE);
+  return (await table.locator('td:last-child').allTextContents()).map(plain);
+}
+
+const WINNERS = ['faster', 'slower', 'better', 'worse', 'higher', 'lower'];
+const EQUALITIES = ['identical', 'no material difference'];
+
+/** What a result claims: a winner, an equality, or nothing. */
+function claimOf(result: string): string | undefined {
+  if (EQUALITIES.some((words) => result.startsWith(words))) return 'equal';
+  return WINNERS.find((word) => result.startsWith(word));
+}
+
+describe("the playground's first answers", { tags: 'chromium' }, () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startChromium();
+  });
+  afterAll(() => browser?.close());
+
+  test('say that pick leader starts the opening scenario sooner, as 30 runs do', async () => {
+    const ratio = meanOf(OPENING.replace('round-robin', 'pick-leader'), 'total') / meanOf(OPENING, 'total');
+    expect(ratio).toBeLessThan(0.95);
+    const { page, troubles } = await open(browser, { reducedMotion: 'reduce' });
+    const said = await alternativeOn(page);
+    const [, own, other] = /^With pick leader, it is up after (\d+) s instead of (\d+) s/.exec(said) ?? [];
+    expect(Number(own), said).toBeLessThan(Number(other));
+    expect(troubles).toEqual([]);
+  });
+
+  test.for([
+    { name: 'distance', answer: /costs (\d+) s/ },
+    { name: 'leader-only', answer: /saves (\d+) s/ },
+  ])('to the question $name are within 10 % of the mean of 30 pairs', async ({ name, answer }) => {
+    const { scenario, pinned } = QUESTIONS.find((question) => question.name === name)!;
+    const { page } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
+    await page.locator('.range', { hasText: 'pairs' }).waitFor(UNTIL_DONE);
+    const said = Number(answer.exec(plain(await page.locator('.answer strong').textContent()))?.[1]);
+    const difference = meanOf(scenario, 'total') - meanOf(pinned!, 'total');
+    expect((name === 'distance' ? said : -said) / difference).toBeCloseTo(1, 0.7);
+  });
+
+  test('call an alternative undecided rather than equal, and run more pairs on request', async () => {
+    const { page, troubles } = await open(browser, { hash: await linkTo(noisy('round-robin')) });
+    expect(await alternativeOn(page)).toMatch(/five pairs of runs do not decide/);
+    await page.getByRole('button', { name: 'Run 20 pairs' }).click();
+    expect(await alternativeOn(page)).toMatch(/twenty pairs of runs/);
+    expect(troubles).toEqual([]);
+  });
+
+  test('call a comparison undecided rather than equal, and run more pairs on request', async () => {
+    const run = { text: noisy('pick-leader'), pinned: noisy('round-robin'), atS: 0, version: '0.0.1' };
+    const { page, troubles } = await open(browser, { hash: `#/run/${await packRun(run)}` });
+    await page.locator('.range', { hasText: 'five pairs' }).waitFor();
+    expect(await page.locator('.answer').textContent()).toMatch(/^Undecided.*do not decide/s);
+    await page.getByRole('button', { name: 'Run 20 pairs' }).click();
+    await page.locator('.range', { hasText: 'twenty pairs' }).waitFor();
+    expect(troubles).toEqual([]);
+  });
+
+  test.for(QUESTIONS)('in the default sweep of $name are not contradicted by 30 runs', async ({ name }) => {
+    const { page, troubles } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'Sweep', exact: true }).click();
+    const first = await sweepResults(page);
+    await page.getByLabel('Runs each').fill(String(ORACLE_RUNS));
+    const oracle = await sweepResults(page);
+    expect([first.length, oracle.length]).toEqual([5, 5]);
+    for (const [row, result] of first.entries()) {
+      const [claim, truth] = [claimOf(result), claimOf(oracle[row]!)];
+      if (claim !== undefined && truth !== undefined) expect(claim, `row ${row}`).toBe(truth);
+    }
+    console.log(name, first, oracle);
+    expect(troubles).toEqual([]);
+  });
+
+  test('in a sweep say plainly that a run ended before its fault, and offer more runs where they are undecided', async () => {
+    const text = `${noisy('round-robin')}faults: [{ at: 100s, action: crash, target: m2 }]\n`;
+    const { page } = await open(browser, { hash: await linkTo(text) });
+    await page.getByRole('button', { name: 'Sweep', exact: true }).click();
+    await page.getByLabel('Runs each').fill('3');
+    expect((await sweepResults(page))[0]).toMatch(/^not comparable: not injected/);
+    expect(await page.getByRole('region', { name: 'Sweep' }).textContent()).toMatch(/3 of 3 runs ended before/);
+
+    await page.goto(`${page.url().split('#')[0]}${await linkTo(noisy('round-robin'))}`);
+    await page.locator('.verdict').waitFor();
+    await page.getByRole('button', { name: 'Sweep', exact: true }).click();
+    await sweepResults(page);
+    await page.getByRole('button', { name: 'Run each 20 times' }).click();
+    await page.getByText('200 of 200 runs').waitFor();
+  });
+
+  test('about a hung leader give the time without writes', async () => {
+    const text = OPENING.replace('action: crash, target: leader', 'action: pause, target: leader, for: 10s');
+    const noWrites = plain(durationText(1e6 * recorded(text).result.metrics['no_writes']!.value));
+    const { page } = await open(browser, { hash: await linkTo(text), reducedMotion: 'reduce' });
+    const answer = plain(await page.getByRole('region', { name: 'The answer' }).textContent());
+    expect(answer).toContain('takes over');
+    expect(answer).toContain(`No write succeeded for ${noWrites}`);
+    expect(answer).toContain(`time without writes${noWrites}`);
+  });
+});
