@@ -19,12 +19,12 @@ const UNTIL_DONE = { timeout: 0 };
 
 const OPENING = QUESTIONS[0]!.scenario;
 
-/** One write with so much jitter that five pairs cannot tell the balancers apart. */
+/** The balancer hardly matters here, and the jitter of a few requests hides whether it does. */
 const noisy = (balancer: string): string => `name: noisy
 cluster: { leader: m1 }
-network: { members: { egress: { delay: 30ms, jitter: 29ms } } }
+network: { clients: { egress: { delay: 30ms, jitter: 29ms } } }
 client: { balancer: ${balancer} }
-workload: { kind: sequential, operations: put, count: 1 }
+workload: { kind: sequential, operations: put, count: 3 }
 `;
 
 function meanOf(text: string, metric: string): number {
@@ -45,7 +45,7 @@ async function alternativeOn(page: Page): Promise<string> {
 
 /** Runs the sweep. @returns the last column of its main table, such as `faster` */
 async function sweepResults(page: Page): Promise<readonly string[]> {
-  await page.getByRole('button', { name: 'Run', exact: true }).click();
+  await page.getByRole('button', { name: /^(Run|Resume)$/ }).click();
   const table = page.getByRole('table').first();
   await table.waitFor(UNTIL_DONE);
   return (await table.locator('td:last-child').allTextContents()).map(plain);
@@ -86,7 +86,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     await page.locator('.range', { hasText: 'pairs' }).waitFor(UNTIL_DONE);
     const said = Number(answer.exec(plain(await page.locator('.answer strong').textContent()))?.[1]);
     const difference = meanOf(scenario, 'total') - meanOf(pinned!, 'total');
-    expect((name === 'distance' ? said : -said) / difference).toBeCloseTo(1, 0.7);
+    expect(Math.abs((name === 'distance' ? said : -said) / difference - 1)).toBeLessThan(0.1);
   });
 
   test('call an alternative undecided rather than equal, and run more pairs on request', async () => {
@@ -118,7 +118,6 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
       const [claim, truth] = [claimOf(result), claimOf(oracle[row]!)];
       if (claim !== undefined && truth !== undefined) expect(claim, `row ${row}`).toBe(truth);
     }
-    console.log(name, first, oracle);
     expect(troubles).toEqual([]);
   });
 

@@ -189,9 +189,13 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     await page.getByRole('alert').getByText(`No run has measured "x${markup}"`).waitFor();
     expect(await page.locator('main img').count()).toBe(0);
 
+    // Each link has a range of its own, since the page reuses finished runs.
     const waiting = [
-      { hash: await linkWith({ replications: 100 }), progress: '0 of 400 runs' },
-      { hash: await linkWith({ replications: 2 }, { question: 'Why?', hidesAnswer: true }), progress: '0 of 8 runs' },
+      { hash: await linkWith({ to: '7', replications: 100 }), progress: '0 of 400 runs' },
+      {
+        hash: await linkWith({ to: '8', replications: 2 }, { question: 'Why?', hidesAnswer: true }),
+        progress: '0 of 8 runs',
+      },
     ];
     for (const { hash, progress } of waiting) {
       await follow(hash);
