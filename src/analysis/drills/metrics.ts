@@ -45,6 +45,7 @@ export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Rec
           value,
           unit,
           ...(isLowerBoundByName[name] && { isLowerBound: true }),
+          ...(name === 'p99' && impact.loss),
           ...(name === 'no_writes' && impact.isThin && { isThin: true }),
           ...(name === 'recovery' && impact.hasOverloadedStream && { hasOverloadedStream: true }),
         },

@@ -12,6 +12,7 @@ import { valueAt } from '../../scenario/path.js';
 import { applySettings } from '../../scenario/settings.js';
 import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { type Assertion, type CellValues, readAssertion } from './assertions.js';
+import { withFailureBounds } from './lost-work.js';
 
 interface ParsedScenario {
   readonly scenario: Pick<ResolvedScenario, 'expect' | 'sweep'>;
@@ -77,7 +78,7 @@ export function readableAssertions(parsed: ParsedScenario): readonly Assertion[]
     const assertion = readAssertion(text, { failures: [] });
     if (!isReplaced && 'metric' in assertion) assertions.push({ ...assertion, ...where });
   }
-  return assertions;
+  return withFailureBounds(assertions);
 }
 
 /** Every assertion that a scenario's document has, at its top level or anywhere in its sweep. */

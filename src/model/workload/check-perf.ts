@@ -43,6 +43,7 @@ export const checkPerf = workload({
   },
   ignoresRequestTimeout: true,
   usesOneClientHost: () => true,
+  isClosedLoop: () => true,
   start(env, { load }) {
     const { simulator } = env;
     const { perSec, clients: clientCount } = LOADS[load];

@@ -26,6 +26,7 @@ export const closedLoop = syntheticWorkload({
     'think-time': { type: 'duration', default: '0s', help: 'pause after each response' },
   },
   isEndless: ({ count }) => count === 0,
+  isClosedLoop: () => true,
   existingKeys: existingKeySpace,
   newLoad(env, config) {
     const { programs } = env;

@@ -30,6 +30,7 @@ export const sequential = syntheticWorkload({
     },
   },
   isEndless: ({ count }) => count === 0,
+  isClosedLoop: () => true,
   usesOneClientHost: ({ compactionIntervalUs }) => compactionIntervalUs === 0,
   existingKeys: existingKeySpace,
   newLoad(env, config) {

@@ -47,6 +47,12 @@ export interface MetricDeclaration extends MetricMeaning {
   readonly unfinished?: string;
   /** The work whose loss can improve the metric, as a request that fails early improves a latency. A pass then mentions that loss. */
   readonly improvedByLost?: readonly WorkKind[];
+  /** For a latency: the work that it times. An upper bound fails if too much of that work was lost. */
+  readonly latencyOf?: WorkKind;
+  /** The lost work that the metric counts. With an upper bound on it, users say how much of that loss they accept. */
+  readonly countsLost?: readonly WorkKind[];
+  /** Like `countsLost`, but only for the work of a closed loop, in which an outage produces very few requests. */
+  readonly standsForLostInClosedLoop?: readonly WorkKind[];
 }
 
 /** What a run gives of each quantity that it measures many times: `put_latency_mean` and so on. */

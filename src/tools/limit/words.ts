@@ -8,6 +8,7 @@
 import { drills } from '../../analysis/drills/index.js';
 import { drillNameOf } from '../../analysis/judging/assertions.js';
 import { ABORTED } from '../../analysis/judging/judgement.js';
+import { percentText } from '../../analysis/judging/lost-work.js';
 import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
@@ -72,6 +73,7 @@ export function thresholdText({ assertion: { comparison, limit }, threshold, uni
 
 export function readingText(reading: AssertionReading): string {
   if (reading.finding === STOPPED) return 'not checked';
+  if (reading.finding?.kind === 'lost-work') return `${percentText(reading.finding.share)} lost`;
   return reading.worst === undefined ? 'not measured' : boundText(reading) + amountText(reading.worst, reading.unit);
 }
 
@@ -81,6 +83,7 @@ export function readingClause(reading: AssertionReading): string {
   // A metric without a title is called by its key.
   const isCounted = reading.unit === 'count' && !name.includes('_');
   const { finding } = reading;
+  if (finding?.kind === 'lost-work') return `${name} is within its limit, but ${finding.why}`;
   const why = finding?.kind === 'not-measured' && finding.why === ABORTED ? ` (${ABORTED})` : '';
   return `${isCounted ? 'the number of ' : ''}${name} is ${readingText(reading)}${why}`;
 }

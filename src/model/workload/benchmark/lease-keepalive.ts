@@ -13,6 +13,7 @@ export const benchmarkLeaseKeepalive = workload({
   phrase: "etcd's benchmark [renews] leases {total} (time|times) with {clients} (client|clients)",
   options: { ...COMMON_FLAGS, total: TOTAL },
   ...TOOL_TRAITS,
+  isClosedLoop: () => true,
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const grant = (client: EtcdClient): Process<Outcome> =>

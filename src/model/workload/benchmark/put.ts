@@ -33,6 +33,7 @@ export const benchmarkPut = workload({
     },
   },
   ...TOOL_TRAITS,
+  isClosedLoop: () => true,
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const { keySize, valSize, keySpaceSize, sequentialKeys } = flags;

@@ -15,6 +15,7 @@ export const benchmarkRange = workload({
     consistency: CONSISTENCY,
   },
   ...TOOL_TRAITS,
+  isClosedLoop: () => true,
   start(env, flags) {
     const { key, endRange, consistency } = flags;
     const serializable = consistency === 's';

@@ -19,6 +19,7 @@ export const benchmarkTxnMixed = workload({
     'rw-ratio': { type: 'number', min: 0, max: 1e6, default: 1, help: 'reads per write (--rw-ratio)' },
   },
   ...TOOL_TRAITS,
+  isClosedLoop: () => true,
   start(env, flags) {
     const { keySize, valSize, keySpaceSize, consistency, limit, rwRatio } = flags;
     const tool = new BenchmarkTool(env, flags);

@@ -25,6 +25,7 @@ export const benchmarkTxnPut = workload({
     },
   },
   ...TOOL_TRAITS,
+  isClosedLoop: () => true,
   start(env, flags) {
     const { keySize, valSize, keySpaceSize, txnOps } = flags;
     new BenchmarkTool(env, flags).run({
