@@ -11,7 +11,7 @@ import type { CellResult } from '../../analysis/judging/cell.js';
 import { failedRuns } from '../../analysis/judging/judgement.js';
 import { estimateOf } from '../../analysis/statistics/estimate.js';
 import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.js';
-import { isLoadPart, notInjectedIn } from '../../run/measuring/not-injected.js';
+import { isLoadPart, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.js';
 import { sentences } from '../../words/list.js';
 import { assertionAnswer } from './assertion-answer.js';
 import type { Headline } from './section.js';
@@ -44,6 +44,8 @@ function uncheckedHint({ metric }: Assertion, run: CellResult): string {
   // The failed assertion itself advises `stop.when-done`.
   if (missed?.isPreempted) return '';
   if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
+  if (unfinishedIn(run.metrics).length > 0 && !run.metrics[metric]?.isLowerBound)
+    return 'Raise stop.after, or find out what holds up the step that never finished.';
 
   // The metric is a lower bound, or the run ended before it was measured.
   const found = run.metrics[metric];

@@ -2,12 +2,14 @@
  * Says whether everything that a scenario planned took place in a run. A fault, an admin operation, the workload or a part
  * of its load (a stream or a rollout) is *not injected* if it never began.
  * Such a run passes no assertion, and is not ranked against runs in which it did begin. An operation
- * that began but did not complete is *unfinished*. That run is judged and compared, with a warning.
+ * that began but did not complete is *unfinished*. That run passes no assertion either, unless its end merely cut off a
+ * repetition, but it is compared, with a warning.
  *
  * Both are stored as metrics, such as `not_injected: faults[0] (crash at 3 s)` or `unfinished: ...`, so that they travel with the
  * run into the cache and into result files.
  */
 
+import { max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
 import type { FaultOutcome } from '../../model/faults/attempt.js';
 import type { FaultConfig } from '../../model/faults/index.js';
@@ -44,6 +46,32 @@ export function outcomeOfFault(metrics: object, index: number): FaultOutcome {
     Object.keys(metrics).some((name) => name.startsWith(`${mark}: faults[${index}] `));
   if (isMarked('not_injected')) return 'not-injected';
   return isMarked('unfinished') ? 'unfinished' : 'done';
+}
+
+/** The labels of the operations that never finished in a run, apart from repetitions that its end has cut off. */
+export function unfinishedIn(metrics: RunResult['metrics']): readonly string[] {
+  const names = Object.keys(metrics).filter((name) => name.startsWith('unfinished: ') && !metrics[name]!.isCutOff);
+  return names.map((name) => parseMetric(name).labels.fault!);
+}
+
+/** One injection of a repeated operation. */
+interface Repetition {
+  readonly outcome: string;
+  /** How long it took, or had taken when the run ended. */
+  readonly tookUs: number;
+}
+
+/**
+ * Whether the unfinished repetitions of an operation were merely cut off by the end of the run. The operation must have finished
+ * before, and none but the latest repetition may have taken longer than a finished one.
+ */
+export function isCutOff(repetitions: readonly Repetition[], everyUs: number): boolean {
+  const longestDoneUs = max(repetitions, ({ outcome, tookUs }) => (outcome === 'done' ? tookUs : undefined));
+  if (everyUs === 0 || longestDoneUs === undefined) return false;
+  const afterLastSuccess = repetitions.slice(repetitions.findLastIndex(({ outcome }) => outcome === 'done') + 1);
+  return afterLastSuccess.every(
+    ({ outcome, tookUs }) => outcome !== 'unfinished' || tookUs <= Math.max(everyUs, longestDoneUs),
+  );
 }
 
 /** One sentence for each fault that is unfinished in some of these runs. */
