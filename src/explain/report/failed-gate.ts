@@ -24,7 +24,7 @@ export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
   const { cells, assertions = [] } = swept;
   if (assertions.every((assertion) => failedRuns(assertion, cells).length === 0)) return undefined;
   // The grid may have its metric in kB or MB, but limits are in bytes.
-  const { answer, reason } = assertionAnswer({ ...analysisOf(swept).grid, cells }, assertions)!;
+  const { answer, reason } = assertionAnswer({ ...analysisOf(swept).grid, cells }, assertions, swept.planned)!;
   const hints = assertions.flatMap((assertion) =>
     failedRuns(assertion, cells)
       .filter(({ finding }) => finding.kind === 'not-checked')
