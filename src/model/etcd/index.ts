@@ -3,7 +3,7 @@ export { initialStateOf } from './database/initial-state.js';
 export { type Prefill, valueBytes } from './database/prefill.js';
 export { etcdDecisions, type MemberDecisions, type MemberOverrides } from './decisions.js';
 export { Disk } from './disk.js';
-export { refusedChange, refusedTransfer, saveSnapshot } from './etcdctl.js';
+export { refusedChange, refusedTransfer, saveSnapshot, TRANSFER_TIMED_OUT } from './etcdctl.js';
 export type {
   ChangeCause,
   DiskEvent,

@@ -25,3 +25,8 @@ export function isListed(member: Member, members: readonly Member[]): boolean {
 export function isResponsive({ up, condition }: Member): boolean {
   return up && !condition.isPaused;
 }
+
+/** The member to which a leader is handing over, and for whose sake it drops all proposals; undefined if there is none. */
+export function transfereeOf(member: Member): Member['id'] | undefined {
+  return (isResponsive(member) && member.process!.parts.driver.raw.raft.leadTransferee) || undefined;
+}
