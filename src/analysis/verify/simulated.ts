@@ -6,11 +6,13 @@
  * on the real side, and that are added to the simulation. A *replication* is a number that selects a run's random draws.
  */
 
+import type { FaultEvent } from '../../model/faults/index.js';
 import { Observations } from '../../model/observations.js';
 import type { ApiCaller } from '../../model/workload/events.js';
 import { baselineOf, type DrillBaseline } from '../../run/impact/baseline.js';
-import { recordEvents } from '../../run/impact/run-events.js';
+import { faultPeriodOf, recordEvents } from '../../run/impact/run-events.js';
 import { isWrite, kindOf } from '../../run/measuring/request-tracker.js';
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import { type RunOutput, runScenario } from '../../run/run.js';
 import { withOnlyFaults } from '../../run/timer-phase.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
@@ -64,10 +66,8 @@ export function observe(observations: Observations, scenario: ResolvedScenario):
   }
   const events = recordEvents(observations);
   const attemptsOf = observeSteps(observations, scenario);
-  const injectionsUs: number[] = [];
-  observations.subscribe('faults', ({ kind, atUs }) => {
-    if (kind === 'fault-struck') injectionsUs.push(atUs);
-  });
+  const faultEvents: FaultEvent[] = [];
+  observations.subscribe('faults', (event) => faultEvents.push(event));
   // Count all times from the start of the workload. A milestone that is only a lower bound was not reached.
   return ({ startUs, endUs, faultAttempts = [], result: { metrics } }) => ({
     requests: [...requests.values()]
@@ -83,7 +83,10 @@ export function observe(observations: Observations, scenario: ResolvedScenario):
         )
       : undefined,
     reported: workload.kind === 'mixed' ? metrics : undefined,
-    injectionsUs: injectionsUs.map((atUs) => atUs - startUs),
+    injectionsUs: faultSpans(faultEvents).map(({ fromUs }) => fromUs - startUs),
+    faults: faultSpans(faultEvents).map((span) =>
+      faultPeriodOf({ ...span, fromUs: span.fromUs - startUs, toUs: span.toUs - startUs }),
+    ),
     attempts: attemptsOf(faultAttempts),
     endUs: endUs - startUs,
   });

@@ -38,3 +38,8 @@ export function isFaultEffect(value: unknown): value is FaultEffect {
 export function disablesMember(effect: FaultEffect): boolean {
   return EFFECTS[effect].disablesMember;
 }
+
+/** Whether the fault itself slows the requests that pass through the member, for as long as it lasts. */
+export function isSlowing(effect: FaultEffect): boolean {
+  return effect === 'delayed' || effect === 'degraded';
+}

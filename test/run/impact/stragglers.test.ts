@@ -35,8 +35,7 @@ test.each([
   ['a delay', ['{ at: 6s, action: egress-delay, target: m2, delay: 50ms }']],
   ['more packet loss', ['{ at: 6s, action: packet-loss, target: m2, ratio: 3% }']],
   ['a lost quorum', ['{ at: 20s, action: crash, target: m2 }', '{ at: 20s, action: crash, target: m3 }']],
-  ['a brief delay long after the crash', ['{ at: 40s, action: egress-delay, target: m2, delay: 200ms, for: 300ms }']],
-  ['a stall that repeats', ['{ at: 20s, every: 12s, action: pause, target: leader, for: 300ms }']],
+  ['stalls without a calm time between them', ['{ at: 20s, every: 3s, action: pause, target: leader, for: 300ms }']],
 ])('no replication recovers within 15 s from a crash and %s', (_, faults) => {
   expect(passing([CRASH, ...faults], 4)).toEqual([]);
 });
@@ -47,6 +46,16 @@ test.each(['crash', 'change-members'])('no recovery is seen if %s puts a lossy l
       '{ members: { egress: { delay: 1ms, loss: 0.02% } }, links: [{ from: m1, to: m3, delay: 1ms, loss: 0.5% }] }',
     'client.endpoints': '[m1]',
     faults: `[{ at: 6s, action: ${action}, target: m2 }]`,
+    'stop.after': '120s',
+  });
+  expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);
+});
+
+test('no recovery is seen if the new leader has a lossier path', () => {
+  const scenario = resolved(LOSSY, {
+    network: '{ links: [{ from: m2, to: m1, delay: 1ms, loss: 1% }, { from: m2, to: m3, delay: 40ms }] }',
+    'client.endpoints': '[m1]',
+    faults: '[{ at: 6s, action: move-leader, target: m2 }]',
     'stop.after': '120s',
   });
   expect(runScenario(scenario, OPTIONS).result.metrics['recovery']!.value).toBeGreaterThan(15);

@@ -9,9 +9,10 @@ import type { StepAttempt } from '../../../analysis/verify/observed.js';
 import { optionValues } from '../../../engine/index.js';
 import type { FaultConfig } from '../../../model/faults/config.js';
 import type { Cut } from '../../../model/faults/cut-link.js';
-import { isEndedBy, type Remedy } from '../../../model/faults/fault.js';
-import { faults } from '../../../model/faults/index.js';
+import { effectOf, isEndedBy, type Remedy } from '../../../model/faults/fault.js';
+import { faults, isSlowing } from '../../../model/faults/index.js';
 import { resolveTargets } from '../../../model/faults/targets.js';
+import type { FaultPeriod } from '../../../run/impact/episodes.js';
 import { nowUs, sleepUntil } from './clock.js';
 import type { RealMember } from './etcd-cluster.js';
 import { CallFailed } from './etcd-grpc.js';
@@ -30,6 +31,8 @@ interface ActiveFault {
 export class RealInjector {
   /** In the order of time. An attempt changes as its operation goes on. */
   readonly attempts: Attempt[] = [];
+  /** How long each injection was in force, by the machine's clock. */
+  readonly periods: FaultPeriod[] = [];
   private readonly env: TrialEnv;
   private readonly onInjected: (fault: FaultConfig) => void;
   private readonly active = new Set<ActiveFault>();
@@ -66,6 +69,10 @@ export class RealInjector {
     const targets = found.map(({ name }) => name);
     const attempt: Attempt = { index, outcome: 'unfinished' };
     this.attempts.push(attempt);
+    const fault = faults.find(({ name }) => name === action)!;
+    const effectOfFault = effectOf(fault, optionValues(fault.options ?? {}, options));
+    const period = { fromUs: nowUs(), endUs: Number.POSITIVE_INFINITY, isSlowing: isSlowing(effectOfFault) };
+    this.periods.push(period);
     this.onInjected(config);
     note(`${action}: ${targets.join(', ')}`);
 
@@ -80,9 +87,14 @@ export class RealInjector {
       attempt.error = undefined;
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error;
+      period.endUs = nowUs();
       return env.refused(error.message);
     }
-    const noteEnd = (): void => note(`${action} ends: ${targets.join(', ')}`);
+    const noteEnd = (): void => {
+      period.endUs = nowUs();
+      note(`${action} ends: ${targets.join(', ')}`);
+    };
+    if (fault.isOneOff && forUs === 0) period.endUs = nowUs();
     if (undo === undefined) return noteEnd();
 
     // A fault without a duration lasts until the end of the trial, unless a remedy ends it.

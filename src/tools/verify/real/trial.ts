@@ -4,6 +4,7 @@
 
 import type { StepAttempt } from '../../../analysis/verify/observed.js';
 import { fetchText } from '../../../cli/fetch-text.js';
+import type { FaultPeriod } from '../../../run/impact/episodes.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, sleepUntil } from './clock.js';
 import type { KubernetesPrograms } from './control-plane.js';
@@ -47,6 +48,8 @@ export interface Trial extends WorkloadRecord {
   readonly electedUs: readonly number[];
   /** When faults were injected, in order. */
   readonly injectionsUs: readonly number[];
+  /** How long each injection was in force. */
+  readonly faults?: readonly FaultPeriod[];
   /** What became of each injection of a fault. */
   readonly attempts?: readonly StepAttempt[];
   readonly endUs: number;
@@ -121,6 +124,11 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
     ...record,
     electedUs: elections.map(({ atUs }) => atUs - startUs),
     injectionsUs: injectionsUs.filter((atUs) => atUs <= endUs),
+    faults: injector.periods.map((period) => ({
+      ...period,
+      fromUs: period.fromUs - startUs,
+      endUs: period.endUs - startUs,
+    })),
     attempts: structuredClone(injector.attempts),
     overhead: meter.overheadOf(record.requests, startUs),
     endUs,

@@ -1,0 +1,72 @@
+/* `recovery` is timed from the fault that caused the trouble, whatever other faults a plan has. */
+
+import { range } from 'd3-array';
+import { expect, test } from 'vitest';
+import { runScenario } from '../../../src/run/index.js';
+import { OPTIONS, resolved } from '../scenarios.js';
+
+const PLAN = `
+name: plan
+cluster: { members: 3, leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 40/s, timeout: 1s }
+measure: [recovery]
+stop: { after: 60s }
+`;
+const BACKUP = '{ at: 3s, action: save-snapshot, target: m3 }';
+const LATE_CRASH = '{ at: 30s, action: crash, target: leader, for: 3s }';
+const LASTING_LOSS = '{ at: 5s, action: packet-loss, target: m1, ratio: 0.5% }';
+
+function metricsOf(faults: readonly string[], settings: Record<string, string> = {}) {
+  const { metrics } = runScenario(resolved(PLAN, { faults: `[${faults.join()}]`, ...settings }), OPTIONS).result;
+  return { recovery: metrics['recovery']!, noWrites: metrics['no_writes']! };
+}
+
+test.each([
+  ['a backup', BACKUP],
+  ['a disk that stays a little slower', '{ at: 3s, action: slow-disk, target: m3, extra: 100us }'],
+  ['a brief outage', '{ at: 3s, action: pause, target: m1, for: 500ms }'],
+])('%s does not lengthen the recovery from a crash 27 s later', (_, earlier) => {
+  const { recovery } = metricsOf([earlier, LATE_CRASH]);
+  expect(recovery.isLowerBound).toBeUndefined();
+  expect(recovery.value).toBeGreaterThan(0.9);
+  expect(recovery.value).toBeLessThan(3);
+});
+
+test('of several episodes, the longest counts', () => {
+  const { recovery } = metricsOf(['{ at: 5s, action: pause, target: m2, for: 9s }', LATE_CRASH]);
+  expect(recovery.value).toBeGreaterThan(8.5);
+  expect(recovery.value).toBeLessThan(10);
+});
+
+test('faults without a calm time between them make one episode', () => {
+  const stalls = [5, 8, 11].map((at) => `{ at: ${at}s, action: pause, target: m1, for: 500ms }`);
+  expect(metricsOf(stalls).recovery.value).toBeCloseTo(6.5, 0);
+});
+
+test('each crash of a crash loop is an episode of its own', () => {
+  const { recovery, noWrites } = metricsOf(['{ at: 5s, action: crash, target: leader, for: 2s, every: 7s }']);
+  expect(recovery.value).toBeLessThan(3);
+  expect(noWrites.value).toBeGreaterThan(7);
+});
+
+test('one request per second is enough to show a calm time', () => {
+  const crashes = [10, 28].map((at) => `{ at: ${at}s, action: crash, target: leader, for: 3s }`);
+  expect(metricsOf(crashes, { 'workload.rate': '1/s' }).recovery.value).toBeLessThan(5);
+});
+
+test('a member that stays down does not turn the usual lost packets into trouble', () => {
+  const network = '{ members: { egress: { delay: 5ms, loss: 0.3% } } }';
+  const settings = { network, seed: '2', 'workload.timeout': '2s' };
+  const { recovery } = metricsOf(['{ at: 3s, action: crash, target: m1 }'], settings);
+  expect([recovery.value < 3, recovery.isLowerBound]).toEqual([true, undefined]);
+});
+
+test.each([
+  ['alone', []],
+  ['beside harmless steps', ['{ at: 10s, action: compact, target: m2, every: 9s }']],
+])('there is no recovery from packet loss that never ends, %s', { tags: 'long' }, (_, steps) => {
+  for (const seed of range(1, 9)) {
+    const { recovery } = metricsOf([LASTING_LOSS, ...steps], { seed: String(seed) });
+    expect([recovery.value > 5, recovery.isLowerBound], `seed ${seed}`).toEqual([true, true]);
+  }
+});
