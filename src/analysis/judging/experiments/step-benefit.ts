@@ -20,7 +20,7 @@ import {
   type RemedyPair,
   rankOf,
 } from './benefit.js';
-import { amountOf, type DamageKind, type DamageWindow, damagesOf, isCount, WHOLE_RUN } from './damage.js';
+import { amountOf, type DamageKind, type DamageWindow, damagesOf, isCount, isTrifle, WHOLE_RUN } from './damage.js';
 import type { Step } from './plan.js';
 import { isClearRise } from './step-damage.js';
 import { afterDamage, isSteadilyAbove, latencyWindowsOf, meanLatencyUs, wasLatencyRaised } from './step-latency.js';
@@ -84,6 +84,7 @@ function damageBenefits({ atUs }: Step, pair: RemedyPair, { cost }: Context): re
         const rise = harmOf(untreated, compared) - harmOf(treated, compared);
         return (
           amountOf(untreated, measure) > amountOf(treated, measure) &&
+          !isTrifle(kind, rise) &&
           isClearRise(kind, { rise, from: harmOf(treated, rest) }) &&
           !isTrade(measure, { treated, untreated }, atUs)
         );

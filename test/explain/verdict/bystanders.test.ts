@@ -1,0 +1,116 @@
+/* A verdict neither blames nor praises a step that only shifts the random numbers, or that changes one or two requests. */
+// @module-tag long
+import { expect, test } from 'vitest';
+import { explainRun, parseScenario } from '../../../src/index.js';
+
+const PUTS = `
+name: plan
+cluster: { members: 3, leader: m1 }
+allow-quorum-loss: true
+network: { members: { egress: { delay: 2ms } } }
+workload: { kind: open-loop, operations: put, rate: 30/s, timeout: 1s }
+stop: { after: 20s }
+`;
+const MIXED = { workload: '{ kind: open-loop, operations: { put: 2, lget: 1 }, rate: 40/s, timeout: 2s }' };
+
+function explained(faults: readonly string[], set: Readonly<Record<string, string>> = {}) {
+  const scenario = parseScenario(PUTS, { set: { ...set, faults: `[${faults.map((each) => `{ ${each} }`).join()}]` } });
+  const { verdict, causes } = explainRun(scenario, { cache: false, budget: Number.POSITIVE_INFINITY });
+  const effects = causes?.map(({ effect }) => effect).join(' ');
+  return { text: `${verdict.answer} ${verdict.reason} ${verdict.cause}`, effects };
+}
+
+test.each([2, 3, 10, 11, 13, 18, 19, 104])(
+  'a compaction beside packet loss gets no credit or blame, with seed %i',
+  (seed) => {
+    const faults = ['at: 2s, action: packet-loss, target: m1, ratio: 17%', 'at: 6s, action: compact, target: m2'];
+    const { text, effects } = explained(faults, { seed: String(seed) });
+    expect(effects).toBe('cause none');
+    expect(text).toMatch(/The compaction \(.*?\) (made little or no difference|is harmless)/);
+  },
+);
+
+test('packet loss that fails requests only while another member is stopped is a joint cause', () => {
+  const faults = [
+    'at: 3s, action: stop, target: m3, for: 18s',
+    'at: 5s, action: packet-loss, target: m2, ratio: 20%, for: 12s',
+  ];
+  const { text, effects } = explained(faults, {
+    network: '{}',
+    'client.endpoints': '[m1]',
+    'workload.rate': '20/s',
+    'stop.after': '25s',
+  });
+  expect(effects).toBe('joint joint');
+  expect(text).toMatch(/caused the outage, the failures .* but only together/);
+});
+
+test('a defragmentation that ended long before is no joint cause of the outage of the next one', () => {
+  const { text } = explained(
+    [
+      'at: 5s, action: save-snapshot, target: m3',
+      'at: 25s, action: compact, target: leader',
+      'at: 30s, action: defragment, target: m2',
+      'at: 55s, action: defragment, target: m3',
+      'at: 80s, action: defragment, target: m1',
+    ],
+    {
+      network: '{}',
+      'cluster.prefill': '{ size: 1GB, keys: 100000 }',
+      workload: '{ kind: kubernetes, nodes: 20 }',
+      'stop.after': '110s',
+    },
+  );
+  expect(text).toMatch(/m3's defragmentation \(55 to 60 s\) caused/);
+  expect(text).not.toMatch(/together/);
+});
+
+test('a crash is not praised for one request, in a run in which nothing failed', () => {
+  const { text } = explained(
+    [
+      'at: 3s, action: crash, target: m3',
+      'at: 10s, action: change-members, change: add, target: m4',
+      'at: 16s, action: change-members, change: remove, target: m3',
+      'at: 24s, action: add-learner, target: m4, promote: true',
+    ],
+    { ...MIXED, 'cluster.members': '[m1, m2, m3, { name: m4, spare: true }]', 'stop.after': '45s' },
+  );
+  expect(text).toContain('No request failed');
+  expect(text).not.toMatch(/helps|not harmless|one request/);
+});
+
+test('a restart is not blamed for the random length of a later election', () => {
+  const { text, effects } = explained(
+    [
+      'at: 3s, action: restart, target: m3, version: "3.6"',
+      'at: 12s, action: stop, target: m2',
+      'at: 15s, action: crash, target: m1, for: 25s',
+      'at: 22s, action: restart, target: m2, version: "3.6"',
+    ],
+    { ...MIXED, 'cluster.version': '"3.5"', 'stop.after': '50s' },
+  );
+  expect(effects).toBe('none joint joint none');
+  expect(text).toMatch(/m2's restart helps/);
+  expect(text).not.toMatch(/not harmless|not significantly/);
+});
+
+test('a step that never took effect is not blamed for what it would do alone', () => {
+  const { text } = explained(
+    [
+      'at: 3s, action: crash, target: m3',
+      'at: 10s, action: stop, target: m2',
+      'at: 14s, action: change-members, change: remove, target: m3, through: m1',
+      'at: 25s, action: restart, target: m2',
+    ],
+    { ...MIXED, 'stop.after': '50s' },
+  );
+  expect(text).toContain('the removal of m3 never took effect');
+  expect(text).not.toMatch(/not harmless/);
+});
+
+test.each(['[m1]', '[m2]'])('a transfer to a member that is cut off has failed, for clients of %s', (endpoints) => {
+  const faults = ['at: 2s, action: partition, target: m3', 'at: 5s, action: move-leader, target: m3'];
+  const { text } = explained(faults, { 'client.endpoints': endpoints, 'workload.timeout': '3s' });
+  expect(text).toContain('the leadership transfer to m3 failed: "etcdserver: request timed out');
+  expect(text).not.toContain('all along');
+});
