@@ -196,7 +196,6 @@
     operations, random-1-27: 1190
     errors, random-1-27: 521
     no_writes, random-1-27: 15.6
-    recovery, random-1-27: 22.8
     leader_changes, random-1-27: 4
 
 - suite: verify
