@@ -51,12 +51,12 @@ export function verifiedRows(file: string, calibrated: readonly string[]): Pick<
 const SLOW_TRIALS = ['random-1-06', 'random-1-15', 'random-1-19'];
 
 /**
- * The measured values that today's metrics can be compared with. With several injections, the stored `recovery` runs from the first
+ * The measured values that today's metrics can be compared with. With injections at several times, the stored `recovery` runs from the first
  * fault to the last trouble, and the requests were not kept to divide it into episodes.
  */
 function comparableValues({ name, scenario, values }: StoredTrial): MetricValues {
-  const faults = (scenario['faults'] ?? []) as readonly object[];
-  const hasSeveralInjections = faults.length > 1 || faults.some((fault) => 'every' in fault);
+  const faults = (scenario['faults'] ?? []) as readonly { readonly at: string }[];
+  const hasSeveralInjections = faults.some((fault) => 'every' in fault || fault.at !== faults[0]!.at);
   const outdated = [SLOW_TRIALS.includes(name) && 'no_writes', hasSeveralInjections && 'recovery'];
   return Object.fromEntries(Object.entries(values).filter(([metric]) => !outdated.includes(metric)));
 }
@@ -120,7 +120,7 @@ export const verify: Suite = {
     'Each measured value is one trial. The simulated one is the median of 40 runs, and the interval is their range.',
     'The rule of etcdsim verify accepts the rows. It aims to reject a right simulation in at most one trial of twenty.',
     'Three trials have no row for no_writes: it was recorded by an earlier definition, which counted slow requests.',
-    'The 18 trials with several faults have no row for recovery: it was recorded from the first fault, and not by episode.',
+    'The 18 trials with faults at two times have no row for recovery: it was recorded from the first fault, and not by episode.',
     'measurements/verify/trials.json has the scenario of each trial.',
   ],
 };
