@@ -25,7 +25,8 @@ const LOSSES = {
   latency_writes_count: 75,
   errors_reads: 0,
   watch_events_missing_w: 1680,
-  'drill.leader-dies.failed_requests': 58,
+  watch_event_latency_w_count: 1120,
+  'drill.leader-dies.p99': { value: 5, unit: 'ms', lostShare: 0.58 },
 };
 const FAILED = 'failed or stayed unanswered';
 
@@ -35,9 +36,9 @@ test.each([
   ['api_latency_p99 < 1s', `20 % of the API calls ${FAILED}`],
   ['user_latency_median < 1s', `30 % of the users' calls ${FAILED}`],
   ['latency_writes_p99 < 1s', `25 % of the operations of the stream writes ${FAILED}`],
-  ['watch_lag_w < 60s', `1,680 watch events never arrived and 11 % of the requests ${FAILED}`],
+  ['watch_lag_w < 60s', `60 % of the watch events never arrived and 11 % of the requests ${FAILED}`],
   ['watch_events_late_other = 0', `11 % of the requests ${FAILED}`],
-  ['drill.leader-dies.p99 < 9s', `58 requests ${FAILED}`],
+  ['drill.leader-dies.p99 < 9s', `58 % of the requests during the failure ${FAILED}`],
 ])('the note on %s names the loss that concerns it', (assertion, note) => {
   expect(noteOn(assertion, LOSSES)).toBe(note);
   expect(noteOn(assertion, {})).toBe('');
@@ -86,7 +87,7 @@ cluster: { leader: m1 }
 network: { members: { egress: { delay: 300ms } } }
 workload: { kind: open-loop, operations: put, rate: 20/s, timeout: 1s }
 stop: { after: 10s }
-expect: [put_latency_p99 < 1s]
+expect: [put_latency_p99 < 1s, failed_request_share < 90%]
 `;
   const NOTE = `6\\d % of the requests ${FAILED}`;
 
@@ -103,7 +104,7 @@ expect: [put_latency_p99 < 1s]
   test("a sweep's headline has the note", { tags: 'long' }, async () => {
     const options = ['--replications', '1', '--jobs', '1'];
     const { text } = await invokeOn('sweep', DEADLINE, '--vary', 'delay=5ms,300ms', ...options);
-    expect(text).toMatch(new RegExp(`put_latency_p99 < 1s passes in both cells, but up to ${NOTE}\\.`));
+    expect(text).toMatch(new RegExp(`failed_request_share < 90% pass in both cells, but up to ${NOTE}\\.`));
   });
 
   test('a sweep with a failing cell has the note on the cells that pass', { tags: 'long' }, async () => {
