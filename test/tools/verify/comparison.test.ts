@@ -75,7 +75,7 @@ describe('the conclusion of verify', () => {
     expect(conclusionOf(undecided).answer).toContain('undecided');
   });
 
-  it('says which requests a passed latency bound leaves out', () => {
+  it('fails a latency bound that leaves out too many requests, unless failures are bounded too', () => {
     const requests = trialOf(50).requests.map((request, i) =>
       i < 20 ? { ...request, error: 'Unavailable' } : request,
     );

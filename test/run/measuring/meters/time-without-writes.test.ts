@@ -53,9 +53,9 @@ describe('the recovery metric', () => {
     expect(await metrics(...LEADER_DIES, '--set', 'expect=[recovery < 0.5s]')).toMatchObject({ exitCode: 1 });
   });
 
-  it('is measured from the first fault', async () => {
+  it('is measured from the fault with the longest trouble', async () => {
     const two = faults('{at: 2s, action: pause, target: m2, for: 1s}', '{at: 9s, action: pause, target: m3, for: 2s}');
-    expect((await metrics(...two, '--metrics', 'recovery'))['recovery']).toBeCloseTo(9, 0);
+    expect((await metrics(...two, '--metrics', 'recovery'))['recovery']).toBeCloseTo(2, 0);
   });
 
   it('fails an assertion if the cluster does not recover', async () => {
