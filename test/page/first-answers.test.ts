@@ -52,7 +52,7 @@ async function sweepResults(page: Page): Promise<readonly string[]> {
 }
 
 const WINNERS = ['faster', 'slower', 'better', 'worse', 'higher', 'lower'];
-const EQUALITIES = ['identical', 'no material difference'];
+const EQUALITIES = ['identical', 'not material'];
 
 /** What a result claims: a winner, an equality, or nothing. */
 function claimOf(result: string): string | undefined {
@@ -118,6 +118,8 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
       const [claim, truth] = [claimOf(result), claimOf(oracle[row]!)];
       if (claim !== undefined && truth !== undefined) expect(claim, `row ${row}`).toBe(truth);
     }
+    // The crash splits the runs into groups, so a sweep with few runs misses the winner.
+    if (name === 'leader-dies') expect(first.map(claimOf)).toEqual(oracle.map(claimOf));
     expect(troubles).toEqual([]);
   });
 
