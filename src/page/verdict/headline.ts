@@ -76,7 +76,7 @@ function leaderDiesAnswer(run: JudgedRun, verdict: Verdict): Verdict | undefined
     reason: sentences(
       `${capital(faultText)} at ${clockText(injectedUs - run.recording.startUs)}.`,
       noWritesText(run),
-      `${failures}, and the control plane is up after ${durationText(totalSec * 1e6)}.`,
+      `${failures}, and start-up took ${durationText(totalSec * 1e6)}.`,
     ),
     figure: NEW_LEADER,
   };
