@@ -79,11 +79,12 @@ describe('the conclusion of verify', () => {
     const requests = trialOf(50).requests.map((request, i) =>
       i < 20 ? { ...request, error: 'Unavailable' } : request,
     );
-    const textOf = (trial: Trial) => comparedWith(['put_latency_p99 < 1s'], [trial]).text.replace(/\s+/g, ' ');
+    const textOf = (trial: Trial, ...others: string[]) =>
+      comparedWith(['put_latency_p99 < 1s', ...others], [trial]).text.replace(/\s+/g, ' ');
+    const lost = '20 % of the requests failed or stayed unanswered';
     expect(textOf(trialOf(50))).toContain('put_latency_p99 < 1s: passed.');
-    expect(textOf(trialOf(50, { requests }))).toContain(
-      'passed, but 20 % of the requests failed or stayed unanswered.',
-    );
+    expect(textOf(trialOf(50, { requests }))).toMatch(new RegExp(`failed.{1,3}${lost}; if that is acceptable`, 'i'));
+    expect(textOf(trialOf(50, { requests }), 'failed_request_share <= 20%')).toContain(`passed, but ${lost}.`);
   });
 
   it('counts missing watch events against a bound on late events', () => {
