@@ -18,6 +18,7 @@ import { percentText } from '../../words/number.js';
 import type { GoPrograms } from './feasible.js';
 import { nowUs } from './real/clock.js';
 import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.js';
+import { TRACE_PROBE } from './real/disk.js';
 import { DRIVER_PROTOCOL } from './real/go-driver.js';
 import { watchCores } from './real/machine-watch.js';
 import { CONGESTION_CONTROL, PROBE, UNSHARE } from './real/namespaces.js';
@@ -68,10 +69,12 @@ interface Needs {
   readonly proxy?: string | undefined;
   readonly network?: NetworkKind | undefined;
   readonly hasKubernetes: boolean;
+  /** Whether a fault slows or fails a disk. */
+  readonly hasDiskFault?: boolean;
 }
 
 /** Finds the programs, and measures the disk. @throws UsageError if something is missing */
-export function inspectMachine({ etcd, driver, proxy, network, hasKubernetes }: Needs): Machine {
+export function inspectMachine({ etcd, driver, proxy, network, hasKubernetes, hasDiskFault }: Needs): Machine {
   if (process.platform === 'win32') {
     throw new UsageError('verify needs the signals of Linux or macOS', 'run it in WSL');
   }
@@ -92,6 +95,7 @@ export function inspectMachine({ etcd, driver, proxy, network, hasKubernetes }: 
     throw new UsageError(`--network namespaces: ${whyLoopback}`, hint);
   }
   const kind = network ?? (whyLoopback === undefined ? 'namespaces' : 'loopback');
+  if (hasDiskFault) demandStrace(kind);
   const busyRatioSince = watchCores();
   return {
     etcd: { ...release, path },
@@ -177,6 +181,20 @@ function whyNoNamespaces(): string | undefined {
   if (missing !== undefined) return `${missing} is not installed`;
   const { hasFailed, printed } = outputOf([...UNSHARE, 'ip', '-batch', '-'], PROBE);
   return hasFailed ? `no network namespace could be made (${printed.split('\n')[0]})` : undefined;
+}
+
+/** @throws UsageError unless strace can attach to the members of a trial on this network */
+function demandStrace(network: NetworkKind): void {
+  const needs = 'slow-disk and failing-disk need strace';
+  if (findProgram('strace') === undefined)
+    throw new UsageError(`${needs}, which is not on the PATH`, 'install it: apt install strace; only Linux has it');
+  const { hasFailed, printed } = outputOf([...(network === 'namespaces' ? UNSHARE : []), ...TRACE_PROBE]);
+  if (!hasFailed) return;
+  const hint =
+    network === 'namespaces'
+      ? 'allow ptrace: kernel.yama.ptrace_scope must be 0 or 1, and a container needs --cap-add SYS_PTRACE'
+      : 'use --network namespaces, or allow ptrace with sudo sysctl kernel.yama.ptrace_scope=0';
+  throw new UsageError(`${needs}, which may not attach to a process here (${printed.split('\n').at(-1)})`, hint);
 }
 
 function outputOf([program = '', ...args]: CommandLine, input = '') {

@@ -2,10 +2,10 @@
  * Measures the latency that the *harness* adds to requests to real etcd, so that a comparison with the simulation can allow for
  * it. The harness is the Node client and the user-space *packet switch* that emulates the network. For one request:
  *
- *     overhead = clientMs + hops * hopMs + bytes * (clientMsPerByte + copies * hopMsPerByte)
+ *     overhead = clientMs + hops * hopMs + bytes * (clientMsPerByte + copies * hopMsPerByte) + exchanges * tracerMs
  *
  * A *hop* is one message through the switch that the request waits for, and a *copy* is one pass of its payload through the
- * switch.
+ * switch. An *exchange* is a message and its reply at a member to which strace is attached for a fault of its disk (disk.ts).
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -29,6 +29,7 @@ export interface Overhead {
 /** Enough for V8 to compile the code of the client and the switch, which would otherwise slow down the first requests. */
 const WARM_UP_CALLS = 150;
 const LARGE = { bytes: 32_000, calls: 15, pauseMs: 5 } as const;
+const TRACER_CALLS = 40;
 /** The time between two small calls while the workload runs. */
 const SMALL_CALL_INTERVAL_MS = 100;
 
@@ -46,6 +47,8 @@ interface Route {
 export class OverheadMeter {
   private readonly cluster: RealCluster;
   private readonly routes: readonly [bypass: Route, switched: Route];
+  /** How much longer a member takes for a small call while strace is attached. */
+  private tracerMs = 0;
 
   private constructor(cluster: RealCluster) {
     const places = cluster.founders.map(({ name }) => cluster.parts.network.placeOf(name));
@@ -59,13 +62,14 @@ export class OverheadMeter {
   }
 
   /** Large calls would disturb the workload, so they are measured before it begins. */
-  static async start(cluster: RealCluster): Promise<OverheadMeter> {
+  static async start(cluster: RealCluster, { isTraced = false } = {}): Promise<OverheadMeter> {
     const meter = new OverheadMeter(cluster);
     for (let turn = 0; turn < 2 * WARM_UP_CALLS; turn++) await meter.call(turn, turn < 20 ? LARGE.bytes : 0);
     for (let turn = 0; turn < 2 * LARGE.calls; turn++) {
       await sleep(LARGE.pauseMs);
       meter.routes[turn % 2]!.large.push(...(await meter.call(turn, LARGE.bytes)));
     }
+    if (isTraced) await meter.measureTracer();
     let turn = 0;
     setInterval(
       async () => meter.routes[++turn % 2]!.small.push(...(await meter.call(turn, 0))),
@@ -77,15 +81,15 @@ export class OverheadMeter {
   /** @param startUs the clock time from which the requests' times count */
   overheadOf(requests: readonly RealRequest[], startUs: number): Overhead {
     const [bypass, switched] = this.routes;
-    const medianExcess = (of: readonly number[], than: readonly number[]): number =>
-      of.length === 0 || than.length === 0 ? 0 : Math.max(0, median(of) - median(than));
     const clientMs = medianExcess(bypass.small, [SIMULATED_CALL_MS]);
     const hopMs = medianExcess(switched.small, bypass.small) / 2;
     const clientMsPerByte = medianExcess(bypass.large, bypass.small) / LARGE.bytes;
     const hopMsPerByte = Math.max(0, medianExcess(switched.large, bypass.large) - 2 * hopMs) / LARGE.bytes;
     const overheadMsOf = (request: RealRequest): number => {
-      const { hops, copies } = this.pathOf(request, startUs);
-      return clientMs + hops * hopMs + request.bytes * (clientMsPerByte + copies * hopMsPerByte);
+      const { hops, copies, exchanges } = this.pathOf(request, startUs);
+      return (
+        clientMs + hops * hopMs + request.bytes * (clientMsPerByte + copies * hopMsPerByte) + exchanges * this.tracerMs
+      );
     };
     const succeeded = requests.filter(({ endedUs, error }) => endedUs !== undefined && error === undefined);
     const operations = [...groupBy(succeeded, ({ kind }) => operationOf(kind))];
@@ -95,17 +99,37 @@ export class OverheadMeter {
     };
   }
 
-  /** How many messages a request waits for, one after another, and how often its payload passes the switch meanwhile. */
+  private async measureTracer(): Promise<void> {
+    const callFirstMember = async (): Promise<readonly number[]> => {
+      const latencies: number[] = [];
+      for (let i = 0; i < TRACER_CALLS; i++) latencies.push(...(await this.call(0, 0)));
+      return latencies;
+    };
+    const untraced = await callFirstMember();
+    this.tracerMs = medianExcess(await this.cluster.founders[0]!.disk.whileTraced(callFirstMember), untraced);
+  }
+
+  /** The hops and the exchanges that a request waits for, one after another, and the copies of its payload. */
   private pathOf({ kind, isWrite, member, sentUs }: RealRequest, startUs: number) {
-    const { founders, roles } = this.cluster;
-    if (founders.length === 1 || kind.startsWith('serializable')) return { hops: 2, copies: 1 };
+    const { members, founders, roles } = this.cluster;
+    const atUs = startUs + sentUs;
+    const traced = (name: string | undefined): number =>
+      Number(members.some((each) => each.name === name && each.disk.wasTracedAt(atUs)));
+    if (founders.length === 1 || kind.startsWith('serializable'))
+      return { hops: 2, copies: 1, exchanges: traced(member) };
+
     // Behind an API server the member is not known, and most are followers.
-    const leader = roles.findLast(({ role, atUs }) => role === 'leader' && atUs <= startUs + sentUs);
-    const forwards = leader?.member === member ? 0 : 1;
+    const leader = roles.findLast((each) => each.role === 'leader' && each.atUs <= atUs)?.member;
+    const forwards = leader === member ? 0 : 1;
+    const needsQuorum = kind !== 'lease-keep-alive';
+    // The leader serves the request and asks each peer. A follower that forwards it serves the client, and talks to the leader.
+    const atLeader = 1 + (needsQuorum ? founders.length - 1 : 0);
+    const atFollower = forwards * (needsQuorum ? 3 : 2);
     return {
-      // Two hops for the client, two for the quorum (a keep-alive needs none), and two if a follower forwards the request.
-      hops: (kind === 'lease-keep-alive' ? 2 : 4) + 2 * forwards,
+      // Two hops for the client, two for the quorum, and two if a follower forwards the request.
+      hops: (needsQuorum ? 4 : 2) + 2 * forwards,
       copies: isWrite ? founders.length + forwards : 1,
+      exchanges: atLeader * traced(leader) + atFollower * traced(member),
     };
   }
 
@@ -119,4 +143,8 @@ export class OverheadMeter {
       send(connection, call, (reply) => done('kind' in reply ? [] : [(nowUs() - sentUs) / 1000]));
     });
   }
+}
+
+function medianExcess(of: readonly number[], than: readonly number[]): number {
+  return of.length === 0 || than.length === 0 ? 0 : Math.max(0, median(of) - median(than));
 }

@@ -10,6 +10,7 @@ import { nowUs, sleepUntil } from './clock.js';
 import type { KubernetesPrograms } from './control-plane.js';
 import { LONG_CONNECTED_US, RealCluster, type RealMember } from './etcd-cluster.js';
 import { never } from './fault-env.js';
+import { needsStrace } from './faults.js';
 import { RealInjector } from './injector.js';
 import { type RealNetwork, topologyOf } from './links.js';
 import { RealLoad } from './load.js';
@@ -84,7 +85,7 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
       ? new RealLoad(scenario, cluster, { seed, driver: options.driver })
       : new RealKubernetes(scenario, cluster, { kubernetes, proxy: options.proxy });
   await workload.prepare();
-  const meter = await OverheadMeter.start(cluster);
+  const meter = await OverheadMeter.start(cluster, { isTraced: scenario.faults.some(needsStrace) });
   // The simulated members have been connected for long, and real etcd refuses to change its members until they have too.
   if (scenario.faults.some(({ action }) => NEED_LONG_CONNECTIONS.includes(action))) {
     await sleepUntil(cluster.connectedUs + LONG_CONNECTED_US);
