@@ -14,6 +14,7 @@ import { colors } from '../../report/table.js';
 import { quantile } from '../../run/statistics/statistics.js';
 import { changed } from '../../scenario/change.js';
 import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.js';
+import { dataRows } from './data-rows.js';
 import type { Machine } from './machine.js';
 import type { VerifyPlan } from './plan.js';
 import { verifyText } from './text.js';
@@ -31,7 +32,8 @@ export function verifyCsv(rows: readonly VerifyRow[]): string {
 
 /** The content of each file, by its path in the output folder. */
 export function verifyFiles(plan: VerifyPlan, comparison: TrialComparison, machine: Machine): Record<string, string> {
-  const { rows, trials, simulated } = comparison;
+  const { trials, simulated } = comparison;
+  const rows = dataRows(comparison, plan.scenario.name);
   const ofTrials = trials.flatMap((trial, i) =>
     Object.entries(trialFiles(trial)).map(([name, text]) => [`trial-${i + 1}/${name}`, text]),
   );

@@ -130,7 +130,7 @@ export function remarksOf(comparison: TrialComparison): readonly string[] {
     ...(unfinished.length === 0
       ? []
       : [`On the real cluster, ${namesOf(unfinished)} had not ended: raise stop.after.`]),
-    ...stepRemarks(comparison.steps),
+    ...stepRemarks(comparison.steps, used),
     ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${trialName(i)} does not count: ${each.trouble}.`)),
     ...(histories.includes(undefined) ? ["The API servers' history is not checked for linearizability."] : []),
     ...(histories.every((history) => history === 'linearizable')
@@ -171,7 +171,7 @@ export function conclusionOf({ rows, steps, trials, assertions }: TrialCompariso
   ];
   const disagrees =
     rows.some(({ status }) => status === 'miss') || steps.some(({ outcome }) => outcome === 'disagrees');
-  const { answer, reason } = disagrees ? disagreement(rows, steps) : agreement(rows, steps);
+  const { answer, reason } = disagrees ? disagreement(rows, steps, trials) : agreement(rows, steps);
   return problems.length === 0
     ? { answer, reason }
     : { answer: sentences(...problems), reason: sentences(answer, reason) };
@@ -179,7 +179,11 @@ export function conclusionOf({ rows, steps, trials, assertions }: TrialCompariso
 
 const namesOf = (rows: readonly VerifyRow[]): string => listed(rows.map(({ name }) => name));
 
-function disagreement(rows: readonly VerifyRow[], steps: readonly StepVerdict[]): VerifyHeadline {
+function disagreement(
+  rows: readonly VerifyRow[],
+  steps: readonly StepVerdict[],
+  trials: TrialComparison['trials'],
+): VerifyHeadline {
   // The error in multiples of the tolerance. It is NaN for a metric that only one side has, which then comes first.
   const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
   const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
@@ -192,7 +196,7 @@ function disagreement(rows: readonly VerifyRow[], steps: readonly StepVerdict[])
   const names = [...missedSteps.map(({ step }) => step), ...misses.map(({ name }) => name)];
   return {
     answer: `Real etcd and the simulation disagree on ${listed(names)}.`,
-    reason: sentences(...missedSteps.map(stepMissText), ...worst, durationCaveat(steps)),
+    reason: sentences(...missedSteps.map(stepMissText), ...worst, durationCaveat(steps, trials)),
   };
 }
 

@@ -5,6 +5,7 @@ import { runAndObserve } from '../../../src/analysis/verify/simulated.js';
 import { judgeSteps } from '../../../src/analysis/verify/steps.js';
 import { colors } from '../../../src/report/table.js';
 import { compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
+import { dataRows } from '../../../src/tools/verify/data-rows.js';
 import type { Trial } from '../../../src/tools/verify/real/trial.js';
 import { verifyText } from '../../../src/tools/verify/text.js';
 import { resolved } from '../../run/scenarios.js';
@@ -89,7 +90,7 @@ describe('the conclusion of verify on a plan', () => {
     };
     const comparison = compare({ scenario, expect: [] }, [judged(changes)], [simulated]);
     const text = verifyText(comparison, { warning: undefined, notes: [] }, colors(false));
-    return { passed: hasPassed(comparison), text: text.replace(/\s+/g, ' ') };
+    return { passed: hasPassed(comparison), text: text.replace(/\s+/g, ' '), rows: dataRows(comparison, 'plan') };
   }
   const slow = { attempts: [{ index: 0, outcome: 'done', durationUs: 2e6 }] } as const;
 
@@ -105,6 +106,27 @@ describe('the conclusion of verify on a plan', () => {
     expect(passed).toBe(false);
     expect(text).toContain('Real etcd refused faults[0] (defragment at 1 s): "no".');
     expect(text).toContain('refused on real etcd, but done in the simulation');
+  });
+
+  it.each<[Partial<Trial>, string]>([
+    [{ attempts: [{ index: 0, outcome: 'refused', error: 'no' }] }, 'faults[0] (defragment at 1 s)'],
+    [{ failures: ['m2 has exited: panic'] }, 'm2 has exited: panic'],
+  ])('has a row that explains the failure with %j', (changes, name) => {
+    const { passed, rows } = compareWith(changes);
+    const misses = rows.filter(({ status }) => status === 'miss');
+    expect([passed, misses.map((row) => row.name)]).toEqual([false, [name]]);
+    expect(Object.keys(misses[0]!).sort()).toEqual(Object.keys(rows.find((row) => !row.trialsNeeded)!).sort());
+  });
+
+  it('has a row for a step that agrees', () => {
+    expect(compareWith({}).rows.at(-1)).toMatchObject({ measured: 1, simulated: 1, status: 'ok', outcome: 'agrees' });
+  });
+
+  it('shows the range of attempts that differ widely, and names a member that was late to publish itself', () => {
+    const attempts = [0.3e6, 7.2e6].map((durationUs) => ({ index: 0, outcome: 'done', durationUs }) as const);
+    const { text } = compareWith({ attempts, latePublishers: ['m2'] });
+    expect(text).toMatch(/done in 300 ms to 7.2 s .* m2 logged "failed to publish local member"/);
+    expect(text).not.toContain('disk and CPU');
   });
 
   it('names a slow step beside a metric that disagrees', () => {

@@ -61,6 +61,8 @@ export interface Trial extends WorkloadRecord {
   readonly overhead: Overhead;
   /** One message per member that has exited unexpectedly. */
   readonly failures: readonly string[];
+  /** The members that joined late, because their first request to publish themselves timed out. */
+  readonly latePublishers?: readonly string[];
   /** Logs, scrapes and the members' status, by file name; empty without `keepsFiles`. */
   readonly files: Readonly<Record<string, string>>;
 }
@@ -137,6 +139,7 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
       .sort((a, b) => a.atUs - b.atUs)
       .map(({ atUs, text }) => ({ timeMs: (atUs - startUs) / 1000, text })),
     failures: cluster.members.flatMap(({ failure }) => failure ?? []),
+    latePublishers: cluster.members.filter(({ hasFailedToPublish }) => hasFailedToPublish).map(({ name }) => name),
     conditions: { ...endWatch(), packetLatenessMs: (await network.lateness()) / 1000 },
     files: keepsFiles
       ? { ...scrapes, ...(await scrapesOf(cluster, 'end')), ...(await statusOf(cluster)), ...processes.logs() }
