@@ -130,6 +130,17 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(read('trial-1/m4.log')).toContain('permanently removed');
   });
 
+  it('keeps a step refused although a later step does its work', async () => {
+    const cluster = { members: ['m1', 'm2', 'm3', spare('m4')], leader: 'm1', raft: RAFT };
+    const faults = [
+      { at: '100ms', action: 'add-learner', target: 'm4' },
+      { at: '9s', action: 'compact', target: 'm4' },
+      { at: '9500ms', action: 'compact', target: 'm1' },
+    ];
+    const { outcomes } = await rehearse({ cluster, workload: LOAD, faults, stop: { after: '11s' } }, 'loopback');
+    expect(outcomes).toEqual(['done', expect.stringMatching(/not supported for learner/), 'done']);
+  });
+
   it('leaves nothing behind after kill -9 while a member joins', async () => {
     const faults = [{ at: '100ms', action: 'add-learner', target: 'm2', promote: true }];
     const plan = { cluster: { members: ['m1', spare('m2')] }, workload: LOAD, faults };

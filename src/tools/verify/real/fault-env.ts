@@ -90,6 +90,15 @@ export async function failureOf(call: Promise<unknown>): Promise<CallFailed | un
   }
 }
 
+/** etcd's errors that do not say whether a proposal is applied in the end. */
+const WITHOUT_DECISION = /request timed out|server stopped|request cancelled|proposal dropped/;
+
+/** Whether a request has ended without an answer from the cluster, so that it may still take effect. */
+export function isUndecided({ response: { code, text } }: CallFailed): boolean {
+  const isConnectionLost = (code === 'Unavailable' || code === 'Canceled') && !text.startsWith('etcdserver:');
+  return code === 'DeadlineExceeded' || isConnectionLost || WITHOUT_DECISION.test(text);
+}
+
 /** Waits until a member has applied what the leader has committed by now, or until the member has been removed. */
 export async function caughtUp({ cluster }: TrialEnv, member: RealMember): Promise<void> {
   const wasListed = member.standing !== 'outside';

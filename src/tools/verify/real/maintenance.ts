@@ -20,6 +20,7 @@ import type { RealMember } from './etcd-cluster.js';
 import { callOf, outcomeOf, receiveSnapshot, refusal } from './etcd-grpc.js';
 import {
   failureOf,
+  isUndecided,
   never,
   OPERATION_TIMEOUT_US,
   type RealFault,
@@ -79,13 +80,14 @@ interface LoggedRequest {
   readonly isAppliedAt: (member: RealMember) => Promise<boolean>;
 }
 
-/** Sends a request that goes through the Raft log. After an error, it counts as refused until the leader's state shows its effect. */
+/** Sends a request that goes through the Raft log. After a timeout or a lost connection, it counts as refused until the leader's state shows its effect. */
 async function requestThroughLog(
   { cluster, refused }: RealFaultEnv,
   { send, isAppliedAt }: LoggedRequest,
 ): Promise<void> {
   const failure = await failureOf(send());
   if (failure === undefined || failure.message === ALREADY_COMPACTED) return;
+  if (!isUndecided(failure)) throw failure;
   refused(failure.message);
   await waitFor(() => cluster.leader !== undefined && isAppliedAt(cluster.leader));
 }

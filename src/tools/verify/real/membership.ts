@@ -20,6 +20,7 @@ import {
   caughtUp,
   type EndFault,
   failureOf,
+  isUndecided,
   OPERATION_TIMEOUT_US,
   type RealFault,
   type RealFaultEnv,
@@ -172,14 +173,6 @@ async function isApplied({ cluster }: RealFaultEnv, { kind, member }: Change): P
   if (reply === undefined) return false;
   cluster.readMemberList(member, reply.members);
   return member.standing === STANDING_AFTER[kind];
-}
-
-/** etcd's errors that do not say whether a proposal is applied in the end. */
-const WITHOUT_DECISION = /request timed out|server stopped|request cancelled|proposal dropped/;
-
-function isUndecided({ response: { code, text } }: CallFailed): boolean {
-  const isConnectionLost = (code === 'Unavailable' || code === 'Canceled') && !text.startsWith('etcdserver:');
-  return code === 'DeadlineExceeded' || isConnectionLost || WITHOUT_DECISION.test(text);
 }
 
 /** The voters in a member's list. If the member does not answer, the operator's own list stands in for the one on its disk. */
