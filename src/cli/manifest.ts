@@ -5,7 +5,7 @@ import { toJson } from '../report/json.js';
 import { commit, version } from './package-info.js';
 import { hideSecrets } from './secrets.js';
 
-/** The version of each format in which commands write results into a folder. docs/reference/compatibility.md lists all formats. */
+/** The version of each format in which commands write results into a folder. docs/reference/files.md lists all formats. */
 const FORMAT_VERSIONS = {
   run: 2,
   sweep: 4,

@@ -55,7 +55,7 @@ describe('docs/guides/experiments.md', () => {
     );
     const { exitCode } = await inShell(`cd ${folder} && etcdsim run hello --out results/requests --requests`);
     expect(exitCode).toBe(0);
-    const request = exampleRow(read('docs/reference/series-and-shards.md'), 'Single requests');
+    const request = exampleRow(read('docs/reference/files.md'), 'Single requests');
     // The first request received a response.
     expect(rowsOf('results/requests/requests.csv')[1]).toEqual(request.with(-3, '').with(-1, ''));
   });
