@@ -3,7 +3,7 @@
 //
 // Compares the default forecaster with plain pick leader on random cases, and writes one row per case to FOLDER/NAME.csv. Each name
 // seeds a different set. `--build` scores the forecaster of another built checkout, and `--show` prints the scenario of one case.
-// `npm run results -- leader-choice` scores the two sets of docs/studies/thesis.md. Run `npm run build` first.
+// `npm run results -- leader-choice` scores the two sets of docs/studies/forecasting.md. Run `npm run build` first.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

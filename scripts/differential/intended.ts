@@ -1,6 +1,6 @@
 /*
  * The differences between the simulated server and etcd that are intended. The differential test accepts these and no others,
- * and the table in docs/internals/differential-test.md is generated from this list.
+ * and the table in docs/reference/accuracy.md is generated from this list.
  */
 
 import { ALL_KEYS_END, ETCD_ERRORS, type TxnOperation } from '../../src/model/api/index.js';

@@ -1,6 +1,6 @@
 /*
  * The terms of the differential test, which sends the same steps to a simulated cluster and to real members.
- * docs/internals/differential-test.md is its manual.
+ * scripts/differential/README.md is its manual.
  *
  * A *sequence* is a list of *steps*: calls of clients and actions of an operator. Each of the two *sides* performs a step, lets its
  * cluster settle, and returns an *observation*: the response, and what the watches have received meanwhile.

@@ -26,5 +26,5 @@ export const forecastCommand = (session: Session) =>
     .addCommand(cached(valueCommand()).action(lazyAction(session, () => import('./action-value.js'))))
     .addHelpText(
       'after',
-      '\nTo use a forecaster in a scenario, set client.balancer to pick-leader-forecast.\nSee docs/studies/thesis.md for details.\n',
+      '\nTo use a forecaster in a scenario, set client.balancer to pick-leader-forecast.\nSee docs/studies/forecasting.md for details.\n',
     );

@@ -17,7 +17,7 @@ import { buildGoProgram } from '../../go-programs.js';
 import { execFile } from '../../processes.js';
 
 /*
- * Compares the simulated server with etcd; see docs/internals/differential-test.md. Each file in recordings/ has a few steps and the
+ * Compares the simulated server with etcd; see scripts/differential/README.md. Each file in recordings/ has a few steps and the
  * responses of real members. `mutant-NAME.json` is the shrunk sequence that the search found with that mutant.
  */
 
