@@ -3,8 +3,11 @@ import { dirname, join } from 'node:path/posix';
 import { expect, test } from 'vitest';
 
 const FOLDERS = [
+  '.ci',
+  'balancer',
   'bench',
   'docs',
+  'driver',
   'examples',
   'measurements',
   'notebooks',
@@ -16,6 +19,7 @@ const FOLDERS = [
 ];
 const FILES = [
   ...readdirSync('.'),
+  'results/README.md',
   ...FOLDERS.flatMap((folder) =>
     readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`.replaceAll('\\', '/')),
   ),

@@ -13,7 +13,7 @@ import type { EtcdVersion, MemberConfig } from './config.js';
  * Releases also have other defaults for some flags, and need other amounts of CPU time: see src/scenario/etcd-defaults.ts.
  */
 export interface EtcdRelease {
-  /** The newest patch release whose source was read. CONTRIBUTING.md says what to compare before raising it. */
+  /** The newest patch release whose source was read. .ci/README.md says what to compare before raising it. */
   readonly patch: number;
   /** Whether the metric of the WAL counts each byte twice: where it is encoded, and where it is flushed. Source: wal/encoder.go. */
   readonly countsWalBytesTwice: boolean;
