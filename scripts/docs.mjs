@@ -12,7 +12,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   accuracyChart,
-  missedPredictions,
   predictionScore,
   publishedTable,
   questionTable,
@@ -61,7 +60,6 @@ import { distancesTable, ruleOutcomesTable, ruleVerdictsTable } from './docs/rul
 import {
   rolloutTable,
   wholeClusterBias,
-  wholeClusterMisses,
   wholeClusterScore,
   wholeClusterTable,
 } from './docs/running-clusters.mjs';
@@ -80,11 +78,9 @@ export const BLOCKS = {
   'prediction-score': predictionScore,
   'start-up-table': startUpTable,
   'question-table': questionTable,
-  'missed-predictions': missedPredictions,
   'wrong-simulations': wrongSimulationTable,
   'whole-cluster-table': wholeClusterTable,
   'whole-cluster-score': wholeClusterScore,
-  'whole-cluster-misses': wholeClusterMisses,
   'whole-cluster-bias': wholeClusterBias,
   'rollout-table': rolloutTable,
   'role-list': roleList,
@@ -147,9 +143,7 @@ const PICTURES = { 'docs/images/round-trip-time.svg': distanceFigure, 'docs/imag
 /** Pages that list individual results and are stored next to their data. */
 const INDEXES = [
   'examples/variants/README.md',
-  'results/README.md',
   'measurements/README.md',
-  'measurements/missed-predictions.md',
   'measurements/whole-cluster/README.md',
   'scenarios/published/README.md',
   'scenarios/rules/README.md',

@@ -40,7 +40,7 @@ export async function predictionScore() {
       ([question, trials, agreed, , , error]) =>
         `**${agreed} of ${trials}** trials for ${question} (median error ${error})`,
     );
-  return `We compared the simulation with trials on real servers that were either predicted in advance or held out from calibration. It matched ${new Intl.ListFormat('en-GB').format(scores)}.`;
+  return `We compared the simulation with trials on real servers that were either predicted in advance or held out from calibration. Each prediction came from the model of its day. The predictions matched ${new Intl.ListFormat('en-GB').format(scores)}.`;
 }
 
 /** The start-up times of a control plane, measured and simulated. */
@@ -68,18 +68,6 @@ export async function questionTable() {
   const predictions = await import('../../dist/tools/reproduce/predictions.js');
   const { head, rows } = predictions.questionTable();
   return `${markdownTable(head, rows)}\n\n${predictions.QUESTION_LEGEND}`;
-}
-
-/** Lists each trial that disagreed with its prediction, and the metrics that differed. */
-export async function missedPredictions() {
-  const { scoredPredictions } = await import('../../dist/tools/reproduce/predictions.js');
-  const digits = (value) => (value === null ? 'none' : Number(value.toPrecision(3)));
-  const rows = scoredPredictions().flatMap(({ name, etcd, score }) => {
-    const misses = score.filter(({ outcome }) => outcome === 'disagrees');
-    const texts = misses.map((miss) => `\`${miss.metric}\` ${digits(miss.measured)} / ${digits(miss.simulated)}`);
-    return misses.length === 0 ? [] : [[name, etcd, texts.join(', ')]];
-  });
-  return markdownTable(['trial', 'etcd', 'measured / predicted'], rows);
 }
 
 /** How often `verify` rejects deliberately wrong simulations, and how often it rejects the correct simulation. */

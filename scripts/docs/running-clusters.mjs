@@ -120,15 +120,6 @@ export function wholeClusterScore(records) {
   );
 }
 
-/** The predictions that count against the score, with one line per scenario. */
-export function wholeClusterMisses() {
-  const misses = predictedValues().filter((value) => !agrees(value));
-  const textOf = (value) => `${LABELS[value.metric]}: ${measuredText(value)} / ${simulatedText(value)}`;
-  return byScenario(misses)
-    .map(([scenario, values]) => `- \`${scenario}\`: ${values.map(textOf).join('; ')}`)
-    .join('\n');
-}
-
 /** The median error of today's model over all trials, which shows in which direction it errs. */
 export function wholeClusterBias() {
   const values = todaysValues();

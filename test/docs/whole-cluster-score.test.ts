@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a plain script
-import { agrees, wholeClusterMisses, wholeClusterScore } from '../../scripts/docs/running-clusters.mjs';
+import { agrees, wholeClusterScore } from '../../scripts/docs/running-clusters.mjs';
 
 /* Checks the score of the predictions for whole clusters, which docs/reference/accuracy.md shows. */
 
@@ -71,12 +71,6 @@ describe('the score of the predictions for whole clusters', () => {
 
   test('equals an independent count of all stored predictions', () => {
     expect(numbersIn(wholeClusterScore())).toEqual([agreeing, values.length, faultless, outcomes.size]);
-  });
-
-  test('comes with a list of exactly the values that missed', () => {
-    const list: string = wholeClusterMisses();
-    expect([...list.matchAll(/^- `(.*?)`/gm)].map(([, scenario]) => scenario)).toEqual(withMiss);
-    expect(list.match(/ \/ /g)).toHaveLength(values.length - agreeing);
   });
 
   test('loses a value and a scenario if one measurement is doubled', () => {
