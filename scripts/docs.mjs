@@ -57,12 +57,7 @@ import {
 } from './docs/options.mjs';
 import { performanceBlocks } from './docs/performance.mjs';
 import { distancesTable, ruleOutcomesTable, ruleVerdictsTable } from './docs/rules.mjs';
-import {
-  rolloutTable,
-  wholeClusterBias,
-  wholeClusterScore,
-  wholeClusterTable,
-} from './docs/running-clusters.mjs';
+import { rolloutTable, wholeClusterBias, wholeClusterScore, wholeClusterTable } from './docs/running-clusters.mjs';
 import { sensitivityTable } from './docs/sensitivity.mjs';
 import { simplificationsList } from './docs/simplifications.mjs';
 import { symptomsMessagesTable, symptomsTable } from './docs/symptoms.mjs';
