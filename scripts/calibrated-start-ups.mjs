@@ -1,7 +1,7 @@
 // node scripts/calibrated-start-ups.mjs measure SCENARIO.yaml... [--etcd FILE]
 // node scripts/calibrated-start-ups.mjs judge SCENARIO.yaml...
 //
-// Tests the CPU calibration of `etcdsim verify`; measurements/calibrated-start-ups/README.md has the method and the criteria.
+// Tests the CPU calibration of `etcdsim verify`; measurements/calibrated-start-ups/README.md has the method.
 // `measure` runs `verify` on each scenario, and stores the real trial in SCENARIO.json. `judge` adds three judgements of that trial:
 // with the calibration, without it, and with half of the delay. It then writes results.md to the folder of the first scenario.
 // Neither step overwrites what is stored, so after Ctrl-C the same command resumes. Run `npm run build` first.
@@ -133,7 +133,7 @@ function resultsPage(records) {
   const releases = (program) => [...new Set(records.map(({ machine }) => machine[program]))].join(' and ');
   return `# Results
 
-\`scripts/calibrated-start-ups.mjs\` writes this page. [The README](README.md) has the method and the criteria.
+\`scripts/calibrated-start-ups.mjs\` writes this page. [The README](README.md) has the method.
 
 The trials ran Kubernetes ${releases('kubernetes')} on etcd ${releases('etcd')}. With the calibration, ${count(({ calibrated }) => calibrated.agrees)} agree. Without it, ${count(({ uncalibrated }) => uncalibrated.agrees)} agree. Half of the delay is rejected in ${count(({ control }) => control.disagrees.length > 0)}.
 
