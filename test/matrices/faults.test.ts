@@ -82,9 +82,7 @@ const hasStopped = ({ target, wasUp }: Sample) => (wasUp && !target.up) || hasRe
 const OPERATIONS: Record<string, readonly Expectation[]> = {
   'move-leader': [
     {
-      goal: ({ target, members }) =>
-        target.role === 'leader' ||
-        members.some((each) => works(each) && each.process!.parts.driver.raw.raft.leadTransferee === target.id),
+      goal: ({ target }) => target.role === 'leader',
       succeedsIn: /old leader hangs/,
     },
   ],
