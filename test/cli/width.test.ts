@@ -57,7 +57,7 @@ const COMMANDS = [
   `advise ${SMALL} --goal latency --jobs 1`,
   `compare ${SMALL} --vary cluster.disk=gp3,io2,nvme,pd-ssd,premium-ssd ${FAST}`,
   `limit ${SMALL} --vary network.members.egress.delay=1ms..90ms --expect=wait_mean<99ms ${FAST}`,
-  `import ${measuredWord('pairs/lan-disk-20')} --no-run --out mine.yaml`,
+  `import ${measuredWord('pairs/lan-disk-20')} --no-run --out twin.yaml`,
   `import ${measuredWord('pairs/slowleader-disk-100')} --explain`,
   'replay counterexamples/commits-older-terms.json',
   'check --balancer pick-leader --runs 1',
