@@ -49,6 +49,13 @@ test('each crash of a crash loop is an episode of its own', () => {
   expect(noWrites.value).toBeGreaterThan(7);
 });
 
+test('a repeated stall keeps its own episodes beside a harmless fault that lasts', () => {
+  const lasting = '{ at: 3s, action: slow-disk, target: m3, extra: 100us }';
+  const stall = '{ at: 8s, action: slow-disk, target: m1, extra: 200ms, for: 6s, every: 12s }';
+  const { recovery } = metricsOf([lasting, stall], { 'stop.after': '44s' });
+  expect([recovery.value < 8, recovery.isLowerBound]).toEqual([true, undefined]);
+});
+
 test('one request per second is enough to show a calm time', () => {
   const crashes = [10, 28].map((at) => `{ at: ${at}s, action: crash, target: leader, for: 3s }`);
   expect(metricsOf(crashes, { 'workload.rate': '1/s' }).recovery.value).toBeLessThan(5);
@@ -64,9 +71,16 @@ test('a member that stays down does not turn the usual lost packets into trouble
 test.each([
   ['alone', []],
   ['beside harmless steps', ['{ at: 10s, action: compact, target: m2, every: 9s }']],
+  ['beside a frequent step', ['{ at: 6s, action: compact, target: m1, every: 1s }']],
 ])('there is no recovery from packet loss that never ends, %s', { tags: 'long' }, (_, steps) => {
   for (const seed of range(1, 9)) {
     const { recovery } = metricsOf([LASTING_LOSS, ...steps], { seed: String(seed) });
     expect([recovery.value > 5, recovery.isLowerBound], `seed ${seed}`).toEqual([true, true]);
   }
+});
+
+test('a harmless delay that is mostly in force does not take the blame for packet loss that never ends', () => {
+  const delay = '{ at: 6s, action: egress-delay, target: m3, delay: 100us, for: 2s, every: 3s }';
+  const { recovery } = metricsOf([LASTING_LOSS, delay]);
+  expect([recovery.value > 30, recovery.isLowerBound]).toEqual([true, true]);
 });
