@@ -56,6 +56,16 @@ describe('a bound on a latency', { tags: 'long' }, () => {
     expect((await run(scenarioWith(['put_latency_p99 < 3s', accepted!]))).exitCode).toBe(0);
   });
 
+  test.each([
+    [0, HANG],
+    [1, `${HANG}, { at: 10s, action: pause, target: m3, for: 1ms }`],
+  ])('gives exit code %i beside a bound on the errors after the last of %s', async (code, faults) => {
+    const { exitCode, text } = await run(
+      scenarioWith(['put_latency_p99 < 3s', 'after_fault_errors < 500'], { faults }),
+    );
+    expect([exitCode, text.includes('within its limit, but')], text).toEqual([code, code === 1]);
+  });
+
   test('depends only on its own kind of request', async () => {
     const workload = OPEN_LOOP.replace('put', '{ put: 1, sget: 1 }');
     const faults = ['m2', 'm3'].map((target) => `{ at: 3s, action: crash, target: ${target}, for: 4s }`).join();

@@ -51,6 +51,8 @@ export interface MetricDeclaration extends MetricMeaning {
   readonly latencyOf?: WorkKind;
   /** The lost work that the metric counts. With an upper bound on it, users say how much of that loss they accept. */
   readonly countsLost?: readonly WorkKind[];
+  /** Like `countsLost`, for a count of some of the `errors`. Its bound accepts the loss only in a run that has no other errors. */
+  readonly countsSomeLost?: readonly WorkKind[];
   /** Like `countsLost`, but only for the work of a closed loop, in which an outage produces very few requests. */
   readonly standsForLostInClosedLoop?: readonly WorkKind[];
 }
