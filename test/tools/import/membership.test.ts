@@ -191,6 +191,35 @@ describe('a member list', () => {
     expect(warnings).toEqual(['sources disagree about the number of members: list has 3, but current has 5']);
   });
 
+  const scrapeOf = (id: string, more = ''): string =>
+    `etcd_server_has_leader 1\netcd_server_id{server_id="${id}"} 1\n${more}`;
+  const knownPeer = (id: string, value: number): string =>
+    `etcd_network_known_peers{Local="aa",Remote="${id}"} ${value}\n`;
+  const statusOf = (id: number, leader: number): string =>
+    JSON.stringify([
+      {
+        Endpoint: `https://${id.toString(16)}.example:2379`,
+        Status: { header: { cluster_id: 1, member_id: id, revision: 5 }, version: '3.5.30', dbSize: 20480, leader },
+      },
+    ]);
+
+  test.each([
+    ['its own scrape', scrapeOf('dd')],
+    ['its own status', statusOf(0xdd, 0xaa)],
+    ['a status that has it as the leader', statusOf(0xaa, 0xdd)],
+    ["a member's scrape that has it as a peer", scrapeOf('aa', knownPeer('dd', 1))],
+  ])('gains no voter from %s, and a warning names the member that is left out', (_, other) => {
+    expect(voterIds({ list, other })).toEqual(['aa', 'bb', 'cc']);
+    expect(imported({ list, other }).warnings).toEqual([
+      expect.stringMatching(/dd.* is assumed to be removed, although the sources disagree about the membership/),
+    ]);
+  });
+
+  test('that still has a removed member is out of date, and gains the successor', () => {
+    const scrape = scrapeOf('aa', knownPeer('cc', 0) + knownPeer('dd', 1));
+    expect(voterIds({ list, scrape })).toEqual(['aa', 'bb', 'dd']);
+  });
+
   test('gets a warning if another list has other members', () => {
     const { warnings } = imported({ list, other: listOf('aa', 'bb', 'dd') });
     expect(warnings).toEqual([expect.stringContaining('node-cc and node-dd are assumed to be voters')]);
