@@ -76,7 +76,15 @@ const PLATFORMS = {
     named: /^BlkioDevice/,
   },
   run: {
-    read: { cpus: CORES, 'cpu-quota': quota('cpu-period'), 'cpuset-cpus': CORE_SET, memory: BYTES, m: BYTES },
+    read: {
+      cpus: CORES,
+      'cpu-quota': quota('cpu-period'),
+      'cpuset-cpus': CORE_SET,
+      memory: BYTES,
+      m: BYTES,
+      'limit-cpu': CORES,
+      'limit-memory': BYTES,
+    },
     named: /^device-(?:read|write)-/,
   },
   systemd: {

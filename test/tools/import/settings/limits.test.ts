@@ -60,6 +60,13 @@ test.each([
   ['docker inspect, with a set of cores', inspect({ CpusetCpus: '0-2,7' }), 4, undefined],
   ['docker inspect, without limits', inspect({}), 2, undefined],
   ['docker run', `docker run --cpus=0.5 -m 512m quay.io/coreos/etcd:v3.6.4 etcd ${CLUSTER}\n`, 0.5, 512 * MIB],
+  ['podman create', `podman create --memory 1g quay.io/coreos/etcd:v3.6.4 etcd ${CLUSTER}\n`, 2, 1024 * MIB],
+  [
+    'a Swarm service',
+    `docker service create --limit-cpu 0.5 --limit-memory 1g quay.io/coreos/etcd:v3.6.4 etcd ${CLUSTER}\n`,
+    0.5,
+    1024 * MIB,
+  ],
   ['a unit', unit('CPUQuota=50%\nMemoryMax=2G'), 0.5, 2048 * MIB],
   ['a unit that lifts a limit', unit('CPUQuota=50%\nMemoryMax=2G\nMemoryMax=infinity'), 0.5, undefined],
 ])('the limits of %s reach every member', (_, text, cores, bytes) => {
