@@ -9,7 +9,6 @@
 import { newCommand } from '../../cli/command.js';
 import { EXIT, explain } from '../../cli/failure.js';
 import { printStderr } from '../../cli/output.js';
-import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 
 /** `etcdsim lint FILE...`: reports all errors in scenario files without running them. */
@@ -25,6 +24,7 @@ export const lintCommand = (session: Session) =>
     )
     .addHelpText('after', '\nExample:\n  etcdsim lint my-cluster.yaml hello\n')
     .action(async (files, { runPlugIns = false }) => {
+      const { loadScenario, readScenario } = await import('../../cli/scenario-file.js');
       for (const file of files) {
         try {
           const source = readScenario(file);
