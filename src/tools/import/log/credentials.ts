@@ -8,7 +8,7 @@
 import { HIDDEN, withoutSecrets } from '../../../words/address.js';
 
 /** How the name of a secret ends: `hashedPassword`, `simple_token`, `AWS_SECRET_ACCESS_KEY`. `token-file` is no such name. */
-const NAME = String.raw`(?<name>pass(?:word|wd|phrase)|[_-]pass|\bpwd|token|secret|credentials?|(?:secret|access|api)[_-]?key)`;
+const NAME = String.raw`(?<name>pass(?:word|wd|phrase)|[_-]pass|\bpass(?==)|\bpwd|token|secret|credentials?|(?:secret|access|api)[_-]?key)`;
 /** A value in quotes, which are escaped if the message quotes another text. A truncated line may lack the closing quote. */
 const QUOTED = String.raw`(?<quote>\\*["'${'`'}])(?<inQuotes>.*?)(?=(?<!\\)\k<quote>|$)`;
 /** A value without quotes ends at a blank, without the punctuation before that, or at the next setting that is a path. */
@@ -39,15 +39,15 @@ const SHAPES: readonly RegExp[] = [
   /()(?:\bK10[\da-f]{64}::[^\s"'\\]+|(?<![\w.-])[a-z\d]{6}\.(?=[a-z]*\d)[a-z\d]{16}(?![\w-]|\.\w)|\$2[aby]\$\d\d\$[\w./]+)/g,
   // A word after `token` or `password` that is not English, since it has both letters and digits or mixes cases.
   /(\b(?:[Tt]oken|[Pp]assword) (?:is |was )?)(?=[\w+=-]*(?:[a-z][A-Z]|[A-Za-z]\d|\d[A-Za-z]))[\w+=-]{6}[^\s"',;:\\]*/g,
-  // etcdctl's `--user NAME:PASSWORD`, and the login in a MySQL address, which K3s takes for its datastore.
-  /((?:--user[= ]|ETCDCTL_USER=)\\?["']?[^\s:"']+:)[^\s"']+/g,
+  // `NAME:PASSWORD` for etcdctl or curl, and the login in a MySQL address, which K3s takes for its datastore.
+  /((?:--user[= ]|(?<!\S)-u |ETCDCTL_USER(?:=|: ))\\?["']?[^\s:"']+:)[^\s"']+/g,
   /((?<![\w.-])[\w.-]+:)(?!\/\/)[^\s"']{1,200}(?=@(?:tcp|unix)\()/g,
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?=-----END|$)/gs,
 ];
 
 /** Most messages have none of these, which saves time in a log with millions of warnings. */
 const MAY_HAVE_SECRET =
-  /pass|pwd|token|secret|credential|key[\\"' :=-]|bearer|basic|user|eyJ|K10|\$2|@|\?|[a-z]{16}\.\d|\.[a-z\d]{16}/i;
+  /pass|pwd|token|secret|credential|key[\\"' :=-]|bearer|basic|user|-u |eyJ|K10|\$2|@|\?|[a-z]{16}\.\d|\.[a-z\d]{16}/i;
 
 /** Replaces each password and token in a message with `***`. */
 export function withoutCredentials(message: string): string {
