@@ -5,7 +5,6 @@
  * simulator stores a value as a short text and a size; on the wire, the text is padded with spaces to that size.
  */
 
-import { promisify } from 'node:util';
 import { type ChannelOptions, Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type {
@@ -269,21 +268,18 @@ export async function ask(address: string, call: Call): Promise<Reply> {
 /** grpc-js would keep only 64 KiB in flight. Go's client raises its window to this size. Source: grpc-go, bdp_estimator.go (bdpLimit). */
 const SNAPSHOT_WINDOW_BYTES = 16 * 2 ** 20;
 
-/** Receives a member's whole database, as `etcdctl snapshot save` does, but only counts the bytes. */
-export async function receiveSnapshot(
-  address: string,
-  dialTimeoutUs: number,
-): Promise<{ readonly bytes: number; readonly error?: string }> {
+/** Receives a member's whole database, as `etcdctl snapshot save` does, but only counts the bytes. Like that command, it waits without a time limit. */
+export async function receiveSnapshot(address: string): Promise<{ readonly bytes: number; readonly error?: string }> {
   const connection = openConnection(address, { 'grpc-node.flow_control_window': SNAPSHOT_WINDOW_BYTES });
   let bytes = 0;
   try {
-    await promisify(connection.waitForReady.bind(connection))(Date.now() + dialTimeoutUs / 1000);
     const path = '/etcdserverpb.Maintenance/Snapshot';
     const sizes = connection.makeServerStreamRequest(
       path,
       (empty: Buffer) => empty,
       ({ length }) => length,
       Buffer.alloc(0),
+      new Metadata({ waitForReady: true }),
     );
     for await (const size of sizes) bytes += size;
     return { bytes };

@@ -39,6 +39,8 @@ export interface RealFaultEnv extends TrialEnv {
   readonly partRefused: (part: string, error: string) => void;
   /** Marks the end of an operation that also leaves a condition, as a shutdown does. */
   readonly finished: () => void;
+  /** Ends a condition before its time, because what it acted on is gone. */
+  readonly ended: () => void;
 }
 
 export type EndFault = () => void | Promise<void>;

@@ -79,7 +79,7 @@ export class RealInjector {
     note(`${action}: ${targets.join(', ')}`);
 
     // A condition is in force at once. An operation takes its time, and may be refused.
-    const env = this.envFor(attempt, { action, targets });
+    const env = { ...this.envFor(attempt, { action, targets }), ended: () => void end() };
     let undo: EndFault | undefined;
     try {
       const effect = REAL_FAULTS.get(action)!(env, member, options);
@@ -121,7 +121,7 @@ export class RealInjector {
   private envFor(
     attempt: Attempt,
     { action, targets }: { readonly action: string; readonly targets: readonly string[] },
-  ): RealFaultEnv {
+  ): Omit<RealFaultEnv, 'ended'> {
     const startUs = nowUs();
     return {
       ...this.env,

@@ -6,7 +6,7 @@
  */
 
 import { prefixRangeEnd, type Request } from '../../../model/api/index.js';
-import { ALREADY_COMPACTED, DIAL_TIMEOUT_US } from '../../../model/etcd/etcdctl.js';
+import { ALREADY_COMPACTED } from '../../../model/etcd/etcdctl.js';
 import { compact } from '../../../model/faults/compact.js';
 import type { Cut } from '../../../model/faults/cut-link.js';
 import { defragment } from '../../../model/faults/defragment.js';
@@ -125,9 +125,10 @@ async function backUp({ cluster, topology, cuts, note }: RealFaultEnv, target: R
     canCall: (from, to) =>
       isOpen({ from, to, traffic: 'request' }) && isOpen({ from: to, to: from, traffic: 'response' }),
   });
-  target.demandProcess();
+  // The port of a member that is down might belong to another program, so nothing is dialled until the member is back.
+  await waitFor(() => target.isUp);
   const address = cluster.parts.network.clientAddress(target.name, topology.callerHosts.indexOf(host));
-  const { bytes, error } = await receiveSnapshot(address, DIAL_TIMEOUT_US);
+  const { bytes, error } = await receiveSnapshot(address);
   if (error !== undefined && bytes === 0) throw refusal(error);
   note(
     `${host} has received ${roughSize(bytes)} of ${target.name}'s database${error === undefined ? '' : `: ${error}`}`,
