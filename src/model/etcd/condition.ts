@@ -17,11 +17,9 @@ export interface MessageCondition {
 }
 
 /**
- * What faults can change about a member and the machine it runs on. A restart of the member changes none of it.
+ * What faults can change about a member and the machine it runs on. Only a hang (`Member.hang`) ends with the member's process.
  *
- * Model: a member process that starts during a pause fault is paused too, and a process cannot start while its disk is failing. In
- * reality, SIGSTOP does not affect processes that start later, and a process with a failing disk starts and then exits at its first
- * write.
+ * Model: a member's process cannot start while its disk is failing. A real process starts, and then exits at its first write.
  */
 export interface MemberCondition extends MessageCondition {
   /** Its process is killed, and no new one starts. */

@@ -124,9 +124,10 @@ class Injector {
     const attempt = new FaultAttempt({ index, member: member.name, startUs: simulator.nowUs, isOperation });
     this.attempts.push(attempt);
 
-    const undo = fault.inject({ ...this.envFor(attempt, injection, planned), side }, member, options);
+    const ended = (): void => this.end(active);
+    const undo = fault.inject({ ...this.envFor(attempt, injection, planned), side, ended }, member, options);
     if (undo === undefined) return;
-    const active = { ...planned, injection, undo };
+    const active: ActiveFault = { ...planned, injection, undo };
     this.active.add(active);
     if (config.forUs > 0) simulator.schedule(config.forUs, this.end, active);
   }

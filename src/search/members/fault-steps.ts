@@ -95,7 +95,8 @@ export class FaultSteps {
       simulator.streams.stream(`check/disk/${target.name}`).below(records + 1);
     const injection = injectionOf(fault, { index: this.steps.indexOf(step), members, target, options });
     this.onFault('fault-struck', injection);
-    const undo = fault.inject({ simulator, network, members, clientHosts, keptRecords }, target, options);
+    const ended = (): void => (lasting ? undefined : end());
+    const undo = fault.inject({ simulator, network, members, clientHosts, keptRecords, ended }, target, options);
     if (lasting) this.permanentlyFaulty.add(target);
     // A change of membership lasts unless the step says how long.
     if (undo === undefined || lasting || (action === 'change-members' && forMs === 0)) return;

@@ -107,15 +107,13 @@ describe('a member that restarts during another fault', () => {
     expect(test.member('m1').incarnations).toHaveLength(2);
   });
 
-  test('is still paused, and responds once the pause ends', () => {
+  test('no longer hangs, and responds before the pause would have ended', () => {
     const { test, runTo } = withFaults([{ action: 'pause', forUs: 6 * SECOND_US }, crash], { members: 1 });
     const client = test.cluster.programs[0]!.newClient('c');
     runTo(3);
     const read = test.send(client, get('a'), 60 * SECOND_US);
     runTo(5.9);
-    expect([test.member('m1').up, read.outcome]).toEqual([false, undefined]);
-    runTo(30);
-    expect(read.outcome?.kind).toBe('range');
+    expect([test.member('m1').up, read.outcome?.kind]).toEqual([true, 'range']);
   });
 
   test('still loses its messages', () => {

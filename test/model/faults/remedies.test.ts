@@ -59,6 +59,22 @@ test.each(['crash', 'stop', 'pause', 'power-off', 'failing-disk', 'slow-disk', '
   },
 );
 
+test.each(['crash', 'power-off', 'torn-write'])('a %s ends a hang, but not a slow disk or a wrong clock', (action) => {
+  const lasting = [at(1, 'pause'), at(1, 'slow-disk', { extra: '1ms' }), at(1, 'clock-drift', { rate: 1.01 })];
+  const { endsMs, roles } = run([...lasting, at(5, action, { for: '2s' }), at(15, 'crash', { target: 'm2' })]);
+  expect(['pause', 'slow-disk', 'clock-drift'].map(endsMs)).toEqual([[5000], [], []]);
+  // m1 keeps its quorum only if m3 works again.
+  expect(roles).toEqual(['leader', 'down', 'follower']);
+});
+
+test('a member that hung and was killed can be restarted', () => {
+  expect(run([at(1, 'pause'), at(3, 'crash'), at(5, 'restart')]).outcomes).toEqual(['done', 'done', 'done']);
+});
+
+test('a pause of a member that is down does not stop its next process', () => {
+  expect(run([at(1, 'crash', { for: '4s' }), at(2, 'pause', { for: '20s' })]).endsMs('pause')).toEqual([2000]);
+});
+
 test('replacing a member does not end its partition', () => {
   const { outcomes, endsMs } = run([at(1, 'partition'), at(10, 'replace-member')]);
   expect([outcomes, endsMs('partition')]).toEqual([['done', 'unfinished'], []]);
