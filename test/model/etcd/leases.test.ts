@@ -119,6 +119,19 @@ describe('a lease renewal', () => {
     const unknown = { isKnown: false };
     expect([renewal('3.5', 2, unknown), renewal('3.7', undefined, unknown)]).toEqual([true, false]);
   });
+
+  // The followers commit the put without the leader's disk. The leader's server learns of that only after its own write.
+  test('does not wait for entries that Raft commits during a slow WAL write', () => {
+    const cluster = TestCluster.settled({ version: '3.6' });
+    const { leaseId, client } = leased(cluster, 60, 'm2');
+    cluster.leader!.disturb({ fsyncExtraUs: 400_000 });
+    cluster.send(cluster.client('m2'), put('a'));
+    cluster.runFor(100_000);
+    expect(cluster.leader!.commitIndex).toBeGreaterThan(cluster.leader!.appliedIndex);
+    const { outcome, tookUs } = cluster.call(client, { kind: 'lease-keep-alive', leaseId });
+    expect(ttlOf(outcome)).toBe(60);
+    expect(tookUs).toBeLessThan(10_000);
+  });
 });
 
 describe('a leader change', () => {
