@@ -71,7 +71,6 @@ interface Expectation {
   readonly succeedsIn?: RegExp;
 }
 
-const works = ({ up, condition }: Member) => up && !condition.isPaused;
 const isSmall = ({ database }: Member) => database.sizeBytes < 3e6;
 const isDefragmenting = (member: Member) => member.metrics.isDefragmenting.value > 0 && !member.condition.isPaused;
 const hasRestarted = ({ up, incarnations }: Member) => up && incarnations.length > 1;
@@ -101,12 +100,7 @@ const OPERATIONS: Record<string, readonly Expectation[]> = {
   ],
   compact: [{ goal: ({ latest }) => latest.store!.compactRevision > 50 }],
   disarm: [{ goal: ({ latest }) => latest.process!.parts.applier.alarms.length === 0 }],
-  'save-snapshot': [
-    {
-      goal: ({ hasEnded }) => hasEnded,
-      begun: ({ target, state }) => works(target) && state !== 'the target is cut off',
-    },
-  ],
+  'save-snapshot': [{ goal: ({ hasEnded }) => hasEnded, begun: () => true }],
   restart: [{ goal: ({ target }) => hasRestarted(target), begun: hasStopped, succeedsIn: /target has crashed/ }],
   'rolling-restart': [
     {

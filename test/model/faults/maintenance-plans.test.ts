@@ -173,27 +173,24 @@ describe('a leader that stops', () => {
 describe('a backup of m1', () => {
   const stacked = { cluster: { topology: 'stacked' } };
   const zoned = { network: { zones: { rtt: '2ms', of: { m1: 'a', m2: 'b', m3: 'c', client1: 'b' } } } };
-  const isRefusedAfter = (faults: readonly object[], more: Settings) => {
+  /** The second at which a backup ends that is started at 2 s, during faults that last from 1 s to 6 s. */
+  const endDuring = (faults: readonly object[], more: Settings) => {
     const early = faults.map((fault) => ({ at: '1s', for: '5s', ...fault }));
-    const { notInjected, timeline } = runPlan([...early, { at: '2s', action: 'save-snapshot', target: 'm1' }], {
-      seconds: 5,
-      ...more,
-    });
-    expect(timeline.includes('end of save-snapshot')).toBe(notInjected === undefined);
-    return notInjected !== undefined;
+    const { notInjected, secondsOf } = runPlan([...early, { at: '2s', action: 'save-snapshot', target: 'm1' }], more);
+    expect(notInjected).toBeUndefined();
+    return secondsOf(/end of save-snapshot/);
   };
 
   test.each([
     ['the next member has no power', [{ action: 'power-off', target: 'm2' }], stacked],
     ['the next member is cut off', [{ action: 'partition', target: 'm2', from: 'all' }], stacked],
     ['all other machines are off', ['m2', 'm3'].map((target) => ({ action: 'power-off', target })), stacked],
-    ['m1 hangs only briefly', [{ action: 'pause', target: 'm1', for: '2s' }], zoned],
     ["the client's zone is cut off", [{ action: 'partition', target: 'b' }], zoned],
-  ])('succeeds if %s', (_, faults, more) => {
-    expect(isRefusedAfter(faults, more)).toBe(false);
+  ])('succeeds while %s', (_, faults, more) => {
+    expect(endDuring(faults, more)).toBeLessThan(4);
   });
 
-  test('goes on if m1 has answered, and hangs again when the dial would time out', () => {
+  test('goes on if m1 hangs again and again during the transfer', () => {
     const pauses = { at: '1900ms', every: '1s', action: 'pause', target: 'm1', for: '200ms' };
     const slow = { cluster: { prefill: { size: '5MB', keys: 500 } }, network: { members: { 'line-rate': '10Mbit' } } };
     const { timeline } = runPlan([pauses, { at: '2s', action: 'save-snapshot', target: 'm1' }], slow);
@@ -210,21 +207,22 @@ describe('a backup of m1', () => {
     expect(timeline).toContain('end of save-snapshot');
   });
 
-  test('is refused if m1 hangs, and loses power during the dial', () => {
-    const { timeline } = runPlan([
+  test('stays unfinished if m1 hangs, and then loses power for good', () => {
+    const { value } = runPlan([
       { at: '1s', action: 'pause', target: 'm1' },
       { at: '2s', action: 'save-snapshot', target: 'm1' },
       { at: '3s', action: 'power-off', target: 'm1' },
     ]);
-    expect(timeline).toContain('context deadline exceeded');
+    expect([value('unfinished: faults[1] (save-snapshot at 2 s)'), value('operations_refused')]).toEqual([1, 0]);
   });
 
+  // test/tools/verify/etcdctl.test.ts shows that the real command waits too.
   test.each([
     ['has crashed', { action: 'crash' }],
-    ['hangs for longer than the dial timeout', { action: 'pause', for: '3500ms' }],
+    ['hangs', { action: 'pause' }],
     ['is cut off from all machines', { action: 'partition', from: 'all' }],
-  ])('fails if m1 %s', (_, fault) => {
-    for (const more of [stacked, zoned]) expect(isRefusedAfter([{ ...fault, target: 'm1' }], more)).toBe(true);
+  ])('waits while m1 %s', (_, fault) => {
+    for (const more of [stacked, zoned]) expect(endDuring([{ ...fault, target: 'm1' }], more)).toBeGreaterThan(6);
   });
 });
 

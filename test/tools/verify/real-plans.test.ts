@@ -75,7 +75,7 @@ for (const network of ['namespaces', 'loopback']) {
       const cluster = { leader: 'm1', raft: RAFT, prefill, topology: 'stacked' };
       const plan = { cluster, workload: LOAD, faults, stop: { after: '15s' } };
       const { outcomes, read, scraped, timeOf } = await rehearse(plan, network);
-      expect(outcomes).toEqual(['done', 'done', expect.stringMatching(/deadline/i)]);
+      expect(outcomes).toEqual(['done', 'done', 'unfinished']);
       expect(timeOf(/^m3 has received 1[.\d]* MB of m1's database$/)).toBeGreaterThan(0);
       expect(new Set(read('trial-1/m2.log').match(/(?<="local-member-id":")\w+/g)).size).toBe(2);
       expect(scraped('m2', 'etcd_debugging_mvcc_keys_total')).toBeGreaterThanOrEqual(300);
@@ -128,6 +128,19 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     const { outcomes, read } = await rehearse({ cluster, workload: LOAD, faults, stop: { after: '9s' } }, 'loopback');
     expect(outcomes).toEqual(['done', 'unfinished', 'unfinished']);
     expect(read('trial-1/m4.log')).toContain('permanently removed');
+  });
+
+  it('ends a hang with its process, and lets a backup wait for the next one', async () => {
+    const faults = [
+      { at: '100ms', action: 'pause', target: 'm3' },
+      { at: '200ms', action: 'save-snapshot', target: 'm3' },
+      { at: '3s', action: 'crash', target: 'm3', for: '500ms' },
+    ];
+    const plan = { cluster: { leader: 'm1', raft: RAFT }, workload: LOAD, faults, stop: { after: '9s' } };
+    const { outcomes, serversBetween, timeOf } = await rehearse(plan, 'loopback');
+    expect(outcomes).toEqual(['done']);
+    expect(timeOf(/has received .* of m3's database$/)).toBeGreaterThan(3500);
+    expect(serversBetween(3500)).toContain('m3');
   });
 
   it('keeps a step refused although a later step does its work', async () => {
