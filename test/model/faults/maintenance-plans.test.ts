@@ -170,6 +170,20 @@ describe('a leader that stops', () => {
   });
 });
 
+describe('without any alarm, disarm', () => {
+  const cutOff = { at: '1s', action: 'partition', target: 'm3', for: '12s' };
+  const disarmAt = (target: string) => runPlan([cutOff, { at: '1500ms', action: 'disarm', target }]);
+
+  test('times out at a member that is cut off, since it lists the alarms through the log', () => {
+    expect(disarmAt('m3').timeline).toContain('request timed out');
+    expect(disarmAt('m3').value('operations_refused')).toBe(1);
+  });
+
+  test('is done at once at a member of the majority', () => {
+    expect(disarmAt('m2').secondsOf(/^end of disarm/)).toBeLessThan(1.6);
+  });
+});
+
 describe('a backup of m1', () => {
   const stacked = { cluster: { topology: 'stacked' } };
   const zoned = { network: { zones: { rtt: '2ms', of: { m1: 'a', m2: 'b', m3: 'c', client1: 'b' } } } };
