@@ -43,6 +43,7 @@ export type PeersParts = Pick<
   | 'config'
   | 'metrics'
   | 'disk'
+  | 'file'
   | 'self'
   | 'addresses'
   | 'messageLog'

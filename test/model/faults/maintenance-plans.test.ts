@@ -143,6 +143,20 @@ describe('a defragmentation', () => {
     expect(value('errors')).toBeGreaterThan(40);
   });
 
+  // The copy to m3 takes 8 s, and the socket's buffer holds at most 4 of its 40 MB.
+  test.each([
+    ['waits for the snapshot that the leader is sending', 'm1', 7, 11],
+    ['of another member does not wait for that snapshot', 'm2', 3, 4],
+  ])('%s', (_, target, earliest, latest) => {
+    const faults = [
+      { at: '1s', action: 'replace-member', target: 'm3' },
+      { at: '3s', action: 'defragment', target },
+    ];
+    const { secondsOf } = runPlan(faults, { ...SLOW_COPY, cluster: { prefill: { size: '40MB', keys: 2000 } } });
+    expect(secondsOf(/^end of defragment/)).toBeGreaterThan(earliest);
+    expect(secondsOf(/^end of defragment/)).toBeLessThan(latest);
+  });
+
   test("does not wait for another member's backup", () => {
     const { secondsOf } = runPlan([backup, { at: '2s', action: 'defragment', target: 'm3' }], slowBackup);
     expect(secondsOf(/^end of defragment/)).toBeLessThan(2.5);
