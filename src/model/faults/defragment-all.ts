@@ -8,7 +8,8 @@ import { startingWith } from './operator.js';
 
 export const defragmentAll = fault({
   name: 'defragment-all',
-  summary: 'defragments all members one at a time (`etcdctl defrag --cluster`), starting with the target',
+  summary:
+    'defragments all members one at a time, starting with the target (`etcdctl defrag --cluster --command-timeout=10m`; without that flag, etcdctl starts the next member after 5 s, so several can be blocked at once)',
   explanation: 'one member at a time rewrites its database file, and blocks requests meanwhile',
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "[defragments all databases] one by one, {target}'s first",
