@@ -135,6 +135,13 @@
   expected:
     a watch event comes late there, etcd#11396: 13.1
 
+- suite: published
+  cause: The report does not say how often a lease is lost, and this row has a single run. The stuck leader answers renewals
+    until another is elected, so it depends on the timing whether few of the 20 leases are lost or all. Three trials of verify
+    on etcd 3.4.23 lost 1, 20 and 12. Forty simulated runs lose 12.9 on average, and this one loses 1.
+  expected:
+    leases of 4 s that are lost, although clients renew them, etcd#12528: 0.05
+
 - suite: read-index
   cause: The slowest 5 % of the measured writes took at least 11 to 16 ms longer than the median, and the reads only 1 to
     3 ms. The disk probably had slow phases, which this scenario does not simulate.

@@ -3,7 +3,8 @@
 #   etcdsim run published/stuck-leader
 name: stuck-leader
 description: >
-  Do the leases survive? Expect the old leader to revoke all of them when it resumes, before it hears of its successor.
+  Do the leases survive? Expect the old leader to revoke some of them when it resumes, before it hears of its successor.
+  It depends on the timing whether that is one lease or all, so try several replications.
 
 seed: 1
 
