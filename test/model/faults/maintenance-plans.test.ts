@@ -244,6 +244,15 @@ describe('a backup of m1', () => {
     expect([value('unfinished: faults[1] (save-snapshot at 2 s)'), value('operations_refused')]).toEqual([1, 0]);
   });
 
+  test('connects again after 20 s if m1 hangs, and then loses power for a while, which resets no connection', () => {
+    const faults = [
+      { at: '1s', action: 'pause', target: 'm1' },
+      { at: '2s', action: 'save-snapshot', target: 'm1' },
+      { at: '3s', action: 'power-off', target: 'm1', for: '2s' },
+    ];
+    expect(runPlan(faults, { seconds: 30 }).secondsOf(/end of save-snapshot/)).toBeCloseTo(23, 0);
+  });
+
   // test/tools/verify/etcdctl.test.ts shows that the real command waits too.
   test.each([
     ['has crashed', { action: 'crash' }],
