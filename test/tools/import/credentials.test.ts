@@ -34,6 +34,8 @@ test.each([
   ['etcdctl --user root:swordfish get a', 'etcdctl --user root:*** get a'],
   ['unrecognized: ETCDCTL_USER=root:swordfish', 'unrecognized: ETCDCTL_USER=root:***'],
   ['ETCDCTL_USER: root:swordfish', 'ETCDCTL_USER: root:***'],
+  ['{"ETCDCTL_USER": "root:swordfish"}', '{"ETCDCTL_USER": "root:***"}'],
+  ['bad flag "-u root:swordfish"', 'bad flag "-u root:***"'],
   ['curl -u root:swordfish failed', 'curl -u root:*** failed'],
   ['user=root pass=swordfish', 'user=root pass=***'],
   ['AWS_SECRET_ACCESS_KEY=abc/def', 'AWS_SECRET_ACCESS_KEY=***'],
