@@ -19,7 +19,7 @@ import { checkFreshPolicies } from './contract/suite.js';
 import { mutantNamed } from './index.js';
 import { withRaftProgram } from './raft-program.js';
 
-/** A thread serves one executor, so all its jobs have the same plug-ins. Their files are read once. */
+/** A thread serves one executor, so all its searches have the same plug-ins. Their files are read once. */
 let code: PlugInCode | undefined;
 
 export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResults[CheckJob['kind']]> => {
