@@ -67,6 +67,11 @@ test.each(['crash', 'power-off', 'torn-write'])('a %s ends a hang, but not a slo
   expect(roles).toEqual(['leader', 'down', 'follower']);
 });
 
+test("a follower's hang and the leader's crash are refused, since the crash does not end that hang", () => {
+  const faults = [at(1, 'pause', { target: 'follower' }), at(5, 'crash', { target: 'leader' })];
+  expect(() => scenarioWith(faults)).toThrow('unreachable quorum');
+});
+
 test('a member that hung and was killed can be restarted', () => {
   expect(run([at(1, 'pause'), at(3, 'crash'), at(5, 'restart')]).outcomes).toEqual(['done', 'done', 'done']);
 });
