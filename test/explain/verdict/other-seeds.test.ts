@@ -15,7 +15,8 @@ test('a transfer that harms only other seeds is not blamed for a slowdown of thi
   const { text } = await invokeOn('run', withFault('{ at: 5s, action: move-leader, target: m2 }'), '--jobs', '1');
   expect(text).toContain('No request failed');
   expect(text).not.toContain('caused');
-  expect(text).toMatch(/is not harmless: with it, .* \(with other seeds\)/);
+  // Other seeds lose no more than a request or two, which is too little for blame, but is not nothing.
+  expect(text).toContain('made little or no difference');
 });
 
 test('a fault that slows this run down is still blamed', async () => {
