@@ -90,7 +90,7 @@ test('a restart is not blamed for the random length of a later election', () => 
     { ...MIXED, 'cluster.version': '"3.5"', 'stop.after': '50s' },
   );
   expect(effects).toBe('none joint joint none');
-  expect(text).toMatch(/m2's restart helps/);
+  expect(text).toMatch(/m2's restart \(22 to .*?\) helps/);
   expect(text).not.toMatch(/not harmless|not significantly/);
 });
 
