@@ -36,6 +36,7 @@ test.each([
   ['ETCDCTL_USER: root:swordfish', 'ETCDCTL_USER: root:***'],
   ['{"ETCDCTL_USER": "root:swordfish"}', '{"ETCDCTL_USER": "root:***"}'],
   ['bad flag "-u root:swordfish"', 'bad flag "-u root:***"'],
+  ['args ["--user","root:swordfish"]', 'args ["--user","root:***"]'],
   ['curl -u root:swordfish failed', 'curl -u root:*** failed'],
   ['user=root pass=swordfish', 'user=root pass=***'],
   ['AWS_SECRET_ACCESS_KEY=abc/def', 'AWS_SECRET_ACCESS_KEY=***'],

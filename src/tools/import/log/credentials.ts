@@ -40,7 +40,7 @@ const SHAPES: readonly RegExp[] = [
   // A word after `token` or `password` that is not English, since it has both letters and digits or mixes cases.
   /(\b(?:[Tt]oken|[Pp]assword) (?:is |was )?)(?=[\w+=-]*(?:[a-z][A-Z]|[A-Za-z]\d|\d[A-Za-z]))[\w+=-]{6}[^\s"',;:\\]*/g,
   // `NAME:PASSWORD` for etcdctl or curl, and the login in a MySQL address, which K3s takes for its datastore.
-  /((?:--user[= ]|(?<![\w-])-u |ETCDCTL_USER\\?["']?(?:=|: ?))\\?["']?[^\s:"']+:)[^\s"']+/g,
+  /((?:--user(?:[= ]|\\?["'], ?)|(?<![\w-])-u |ETCDCTL_USER\\?["']?(?:=|: ?))\\?["']?[^\s:"']+:)[^\s"']+/g,
   /((?<![\w.-])[\w.-]+:)(?!\/\/)[^\s"']{1,200}(?=@(?:tcp|unix)\()/g,
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?=-----END|$)/gs,
 ];
