@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
-import { copied, open, SMALL_RUN, startChromium } from './chromium.js';
+import { copied, linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
 
 const FAULT = '  - { at: 2s, action: pause, target: m2, for: 1s }\n';
 const TYPO = '  - { at: 3s, action: restrat, target: m1 }';
@@ -135,6 +135,22 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     await openEditor(page);
     await page.locator('.cm-content').press('Control+z');
     expect(await editorText(page)).not.toContain(TYPO);
+  });
+
+  test('gains no blank line if the scenario has CRLF line ends', async () => {
+    const lines = [
+      'name: crlf',
+      'cluster:',
+      '  members: 3',
+      'workload: { kind: sequential, operations: put, count: 5 }',
+      '',
+    ];
+    const { page, troubles } = await open(browser, { hash: await linkTo(lines.join('\r\n')) });
+    expect(await editorText(page)).toBe(lines.join('\n'));
+    await page.getByRole('spinbutton', { name: 'number of members' }).press('ArrowUp');
+    await says(page, '4 members');
+    expect(await editorText(page)).toBe(lines.join('\n').replace('members: 3', 'members: 4'));
+    expect(troubles).toEqual([]);
   });
 
   test('belongs to its tab, and does not change what a link opens', async () => {

@@ -76,7 +76,9 @@ export function attachEditor(parent: HTMLElement): void {
 /** Brings the editor up to date. Only what differs is replaced, so that the cursor and the history stay. */
 export function showSessionText(): void {
   if (editor === undefined) return;
-  const [before, now] = [editor.state.doc.toString(), session.text.value];
+  const before = editor.state.doc.toString();
+  // The editor ends every line with LF. Compared with CRLF text, the change could end in a lone CR, which is a line break of its own.
+  const now = editor.state.toText(session.text.value).toString();
   if (before === now) return;
   const shorter = Math.min(before.length, now.length);
   let from = 0;
