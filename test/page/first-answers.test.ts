@@ -107,6 +107,19 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
+  test('offer more pairs for an undecided comparison in an embed', async () => {
+    const run = { text: noisy('pick-leader'), pinned: noisy('round-robin'), atS: 0, version: '0.0.1' };
+    const packed = await packRun(run);
+    for (const shows of ['requests', 'cluster']) {
+      const { page, troubles } = await open(browser, { hash: `#/embed/${shows}/${packed}`, reducedMotion: 'reduce' });
+      await page.locator('.answer', { hasText: 'Undecided' }).waitFor();
+      expect(plain(await page.locator('.answer').textContent())).toMatch(/five pairs of runs do not decide ?Run 20/);
+      await page.getByRole('button', { name: 'Run 20 pairs' }).click();
+      await page.locator('.answer', { hasText: 'twenty pairs' }).waitFor();
+      expect(troubles).toEqual([]);
+    }
+  });
+
   test.for(QUESTIONS)('in the default sweep of $name are not contradicted by 30 runs', async ({ name }) => {
     const { page, troubles } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Sweep', exact: true }).click();

@@ -16,6 +16,7 @@ import { session } from '../session.js';
 import { askedQuestion, isAnswerHidden } from '../share/question.js';
 import { currentVerdict } from '../shown-run.js';
 import { currentAnswer, useMoreRuns } from '../verdict/more-runs.js';
+import MoreRunsOffer from '../verdict/more-runs-offer.vue';
 import { CLUSTER, parseEmbed } from './embed.js';
 import EmbedChart from './embed-chart.vue';
 import EmbedCluster from './embed-cluster.vue';
@@ -77,7 +78,8 @@ watchEffect(() => {
       <template v-else-if="run">
         <p class="answer">
           <strong aria-live="polite">{{ currentAnswer.answer }}</strong>
-          <span v-if="chart">{{ unbroken(currentVerdict?.isDifference ? currentAnswer.range : (currentVerdict?.reason ?? '')) }}</span>
+          <span v-if="currentVerdict?.isDifference">{{ unbroken(currentAnswer.range) }} <MoreRunsOffer /></span>
+          <span v-else-if="chart">{{ unbroken(currentVerdict?.reason ?? '') }}</span>
         </p>
         <EmbedChart v-if="chart" :chart="chart" />
         <EmbedCluster v-else />
@@ -123,7 +125,7 @@ watchEffect(() => {
   gap: 0 1em;
   color: var(--soft);
 }
-.answer span {
+.answer > span {
   flex: 1 1 18em;
   font-size: 0.88em;
   line-height: 1.35;
