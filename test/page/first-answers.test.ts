@@ -120,6 +120,25 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     }
   });
 
+  test('say that more pairs need valid YAML, and offer them again when the error is gone', async () => {
+    const { page } = await open(browser, { hash: await linkTo(noisy('round-robin')) });
+    await alternativeOn(page);
+    await page.getByRole('button', { name: 'YAML', exact: true }).click();
+    await page.locator('.cm-content').press('Control+End');
+    await page.keyboard.insertText('x');
+    await page.locator('.sentence').getByText('The YAML has an error').waitFor();
+    expect(await alternativeOn(page)).toMatch(/do not decide the result\. More runs need valid YAML/);
+    await page.keyboard.press('Backspace');
+    await page.getByRole('button', { name: 'Run 20 pairs' }).waitFor();
+  });
+
+  test('say why the offered pairs gave no result', async () => {
+    // One of the later runs ends before any write has succeeded, so it has no write latency.
+    const { page } = await open(browser, { hash: await linkTo(`${noisy('round-robin')}stop: { after: 50ms }\n`) });
+    await page.getByRole('button', { name: 'Run 20 pairs' }).click();
+    expect(await alternativeOn(page)).toMatch(/do not decide the result\. A further run .* no exact value/);
+  });
+
   test.for(QUESTIONS)('in the default sweep of $name are not contradicted by 30 runs', async ({ name }) => {
     const { page, troubles } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Sweep', exact: true }).click();

@@ -1,6 +1,6 @@
-<!-- Follows an undecided comparison: a button that runs more pairs of runs, or a note while they are running. -->
+<!-- Follows an undecided comparison: a button that runs more pairs of runs, a note while they are running, or why none can run. -->
 <script setup lang="ts">
-import { offer } from './more-runs.js';
+import { noOfferReason, offer } from './more-runs.js';
 </script>
 
 <template>
@@ -8,11 +8,15 @@ import { offer } from './more-runs.js';
     <button v-if="offer.accept" type="button" class="plain" @click="offer.accept">Run {{ offer.pairs }} pairs</button>
     <template v-else>Running {{ offer.pairs }} pairs…</template>
   </span>
+  <span v-else-if="noOfferReason" class="why-not screen-only">{{ noOfferReason }}</span>
 </template>
 
 <style scoped>
-.offer {
+.offer,
+.why-not {
   margin-inline-start: 8px;
+}
+.offer {
   white-space: nowrap;
 }
 button.plain {

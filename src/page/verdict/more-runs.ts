@@ -64,6 +64,18 @@ interface Offer {
 }
 export const offer = shallowRef<Offer>();
 
+/** Whether the page says that the pairs so far do not decide a comparison. */
+const showsUndecided = ref(false);
+/** Whether the last attempt to add pairs gave no result. */
+const haveMorePairsFailed = ref(false);
+
+/** Why an undecided comparison has no offer; otherwise empty. */
+export const noOfferReason = computed((): string => {
+  if (!showsUndecided.value) return '';
+  if (haveMorePairsFailed.value) return 'A further run was too long or gave no exact value.';
+  return session.errors.value.length > 0 ? 'More runs need valid YAML.' : '';
+});
+
 /** The headline, corrected by the replications so far, and the line below it, which gives their spread. */
 export const currentAnswer = computed((): { readonly answer: string; readonly range: string } => {
   const { answer = '', isDifference = false } = currentVerdict.value ?? {};
@@ -89,6 +101,8 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
       range.value = '';
       comparison.value = undefined;
       correctedAnswer.value = '';
+      showsUndecided.value = false;
+      haveMorePairsFailed.value = false;
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
       // A report stores a recording because its run takes long. It is simulated again only when the reader asks.
       if (run.known !== undefined) return;
@@ -175,6 +189,8 @@ class MoreRuns {
   private async extend(compare: Comparing, pairs: number): Promise<void> {
     const isUndecided = await compare({ pairs, isFinal: true });
     if (!this.isCurrent) return;
+    // If the new pairs gave no result, the page still shows that of the earlier pairs.
+    haveMorePairsFailed.value = showsUndecided.value && !isUndecided;
     if (isUndecided) this.offerMore(compare, pairs);
     else offer.value = undefined;
   }
@@ -203,6 +219,7 @@ class MoreRuns {
     if (found.isCutShort) {
       correctedAnswer.value = CUT_SHORT.answer;
       range.value = CUT_SHORT.reason;
+      showsUndecided.value = false;
       return false;
     }
     const result = pairedResultOf({ values: found.own, reference: found.others }, figure);
@@ -212,6 +229,7 @@ class MoreRuns {
     [correctedAnswer.value, range.value] = isBorneOut
       ? ['', significanceText(found.own, found.others, figure)]
       : correctionOf(result, figure);
+    showsUndecided.value = isUndecided;
     return isUndecided;
   }
 
@@ -233,6 +251,7 @@ class MoreRuns {
     const isUndecided = best.conclusion === 'undecided';
     if (isFinal) this.alternatives = [best.alternative];
     if (isFinal || isUndecided) comparison.value = best;
+    showsUndecided.value = isUndecided;
     return isUndecided;
   }
 
