@@ -135,7 +135,7 @@ const PEAK = {
   sweep: { replications: 3, axes: { 'network.members.egress.delay': ['100ms', '600ms', '1200ms'] } },
 };
 
-/** Sweeps whose headline was once wrong. test/explain/report/fixed-headlines.test.ts has the right headline of each. */
+/** Sweeps whose headline was once wrong. test/explain/sweep/fixed-headlines.test.ts has the right headline of each. */
 export const FIXED_SWEEPS = [
   { scenario: WHERE_TO_LEAD, options: [] },
   { scenario: START_WITH_CRASH, options: [] },

@@ -1,6 +1,6 @@
 /*
  * The *start conditions* of a run: circumstances that can decide its result, although the user may not know of them. They travel
- * with the run's metrics, so that a summary of many runs can point them out (explain/report/condition-notes.ts).
+ * with the run's metrics, so that a summary of many runs can point them out (explain/sweep/condition-notes.ts).
  */
 
 import { isObject } from '../checking/history/shape.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { sweepFigure, sweepRatioFigure } from '../../src/explain/report/sweep-report.js';
-import type { SweptScenario } from '../../src/explain/report/swept-scenario.js';
+import { sweepFigure, sweepRatioFigure } from '../../src/explain/sweep/sweep-report.js';
+import type { SweptScenario } from '../../src/explain/sweep/swept-scenario.js';
 import { BREAKDOWN_TITLES } from '../../src/explain/why/breakdown.js';
 import { intervalOf, suitsLogScale, valueAxis } from '../../src/report/axis.js';
 import { cdfFigure } from '../../src/report/cdf.js';
@@ -9,7 +9,7 @@ import { chartOf, figureSvg, type PaperFigure, paperSvg } from '../../src/report
 import { NARROW, paperSheet } from '../../src/report/plot-frame.js';
 import { cutEnds } from '../../src/report/whisker.js';
 import { pooled } from '../../src/run/measuring/latency-counts.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from '../explain/report/made-up-sweep.js';
+import { BALANCER, DELAY, DISK, madeUpSweep } from '../explain/sweep/made-up-sweep.js';
 import { SEEDS } from '../seeds.js';
 
 /* No figure hides its uncertainty: either the axis covers the whole interval, or an arrow shows where it is clipped. */

@@ -1,10 +1,10 @@
 import { mean } from 'd3-array';
 import { expect, test } from 'vitest';
-import { sweepAnswer } from '../../src/explain/report/sweep-answer.js';
+import { sweepAnswer } from '../../src/explain/sweep/sweep-answer.js';
 import { parseScenario, runScenario, type Settings } from '../../src/library.js';
 import { Observations } from '../../src/model/observations.js';
 import { runScenario as runResolved } from '../../src/run/run.js';
-import { DISK, madeUpSweep } from '../explain/report/made-up-sweep.js';
+import { DISK, madeUpSweep } from '../explain/sweep/made-up-sweep.js';
 
 const TEXT = `name: sessions
 cluster: { members: 3, leader: m1 }

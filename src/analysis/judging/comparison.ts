@@ -1,6 +1,6 @@
 /*
  * Decides what a comparison of two cells has shown, before anything is said about it. `sweep`, `merge`, `compare`, `advise`, reports
- * and the playground all get their outcome here, and report/comparison-words.ts puts it into words.
+ * and the playground all get their outcome here, and explain/sweep/comparison-words.ts puts it into words.
  *
  * Terms:
  * - A *cell* is one combination of a sweep's axis values, or one design. It is compared with a *reference* cell.

@@ -1,6 +1,6 @@
 /*
  * Partial rank correlation: how closely a result follows one setting, once the other settings are accounted for. It is the usual measure
- * of sensitivity for Latin hypercube samples. explain/report/sample-ranking.ts calls it.
+ * of sensitivity for Latin hypercube samples. explain/sweep/sample-ranking.ts calls it.
  *
  * Plain rank correlation would not do. If one setting dominates, it is noise for all others, and their order is chance.
  *

@@ -3,8 +3,8 @@
  * that its runs can be opened and replayed.
  *
  * A report is a list of *sections* (section.ts), each with a question, its answer, a figure and a table. section-text.ts prints the
- * same sections in a terminal. Most other files build the sections of a sweep: sweep-report.ts assembles them, sweep-answer.ts words
- * the answer, and grid-figure.ts chooses the figure.
+ * same sections in a terminal. The files in explain/sweep/ build the sections of a sweep: sweep-report.ts assembles them,
+ * sweep-answer.ts words the answer, and grid-figure.ts chooses the figure.
  */
 
 import { escapeXml } from '../../report/figure-frame.js';

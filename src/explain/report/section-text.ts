@@ -3,7 +3,7 @@
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { sentences } from '../../words/list.js';
-import type { ComparisonTable } from './comparison-table.js';
+import type { ComparisonTable } from '../sweep/comparison-table.js';
 import type { ReportSection, SectionCell, SectionTable } from './section.js';
 
 /** Sections for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */

@@ -5,12 +5,12 @@
 
 import { compareValues } from '../../analysis/judging/comparison.js';
 import { isCutShort } from '../../analysis/judging/cut-short.js';
-import { resultText } from '../../report/comparison-words.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { counted, countText, countWord } from '../../words/number.js';
+import { resultText } from '../sweep/comparison-words.js';
 import type { Verdict, VerdictMetric } from './answer.js';
 import { metricText } from './key-metrics.js';
 import { spreadText } from './range.js';

@@ -1,6 +1,6 @@
 <!-- A table of a sweep's comparison, with the same texts as the command prints. On a phone, each row becomes a block. -->
 <script setup lang="ts">
-import type { ComparisonTable } from '../../explain/report/comparison-table.js';
+import type { ComparisonTable } from '../../explain/sweep/comparison-table.js';
 import { unbroken } from '../../words/number.js';
 
 const { table } = defineProps<{ table: ComparisonTable }>();

@@ -12,7 +12,7 @@ import { BALANCER_AXIS, type SweepBaseline } from '../../analysis/sweep/baseline
 import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.js';
 import { summaries } from '../../analysis/sweep/summaries.js';
 import { knownChoices, readScenario } from '../../explain/read-scenario.js';
-import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
 import { axisColumns } from '../../report/axis-columns.js';
 import { sweepCsv } from '../../report/csv.js';
 import type { SweepAxis } from '../../scenario/config.js';

@@ -4,8 +4,8 @@
  */
 
 import { computed, ref, shallowRef, watch } from 'vue';
+import { focusOf } from '../../explain/sweep/sweep-focus.js';
 import { RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
-import { focusOf } from '../../report/sweep-focus.js';
 import { session } from '../session.js';
 import { currentVerdict, plainVerdict } from '../shown-run.js';
 import { BLANK_FORM, type SweepForm } from './form.js';

@@ -1,10 +1,10 @@
 <!-- The playground's sweep: the form and the equivalent command on one side, the chart and the answer on the other, and the tables below. -->
 <script setup lang="ts">
 import { computed, nextTick, onMounted, onUnmounted, ref, useTemplateRef, watch } from 'vue';
-import { comparisonTable } from '../../explain/report/comparison-table.js';
-import { sweepAnswer } from '../../explain/report/sweep-answer.js';
-import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
-import { sweepFigure, sweepRatioFigure } from '../../explain/report/sweep-report.js';
+import { comparisonTable } from '../../explain/sweep/comparison-table.js';
+import { sweepAnswer } from '../../explain/sweep/sweep-answer.js';
+import { comparisonsOf } from '../../explain/sweep/sweep-comparison.js';
+import { sweepFigure, sweepRatioFigure } from '../../explain/sweep/sweep-report.js';
 import { isAboutSame, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
 import { figureSvg } from '../../report/figure.js';
 import { unbroken } from '../../words/number.js';

@@ -11,7 +11,7 @@ import { groupBy } from '../../engine/index.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
-import { caveatClause } from '../../report/comparison-words.js';
+import { caveatClause } from '../../explain/sweep/comparison-words.js';
 import { rangeText, significantDigitsText } from '../../report/numbers.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';

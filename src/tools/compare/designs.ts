@@ -8,7 +8,7 @@
 import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.js';
 import { UsageError } from '../../cli/failure.js';
 import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
-import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/report/axis-words.js';
+import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/sweep/axis-words.js';
 import type { SimulationJob } from '../../host/jobs/simulate.js';
 import { type Cell, shortNames, valueNames } from '../../report/cells.js';
 import type { Document } from '../../scenario/change.js';

@@ -4,9 +4,9 @@
  */
 
 import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
+import { hasMissedFault } from '../../explain/sweep/comparison-words.js';
+import { ADJUSTED_INTERVALS_NOTE, type ComparedWith, cellLabel } from '../../explain/sweep/difference-text.js';
 import { readableLabel } from '../../report/cells.js';
-import { hasMissedFault } from '../../report/comparison-words.js';
-import { ADJUSTED_INTERVALS_NOTE, type ComparedWith, cellLabel } from '../../report/difference-text.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { boundText, significantDigitsText } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';

@@ -9,8 +9,8 @@ import { parse } from 'yaml';
 import { outcomeOf } from '../../analysis/judging/comparison.js';
 import { groupBy } from '../../engine/index.js';
 import { readDuration } from '../../engine/options/units.js';
+import { hidesDifference } from '../../explain/sweep/comparison-words.js';
 import { readableLabel } from '../../report/cells.js';
-import { hidesDifference } from '../../report/comparison-words.js';
 import type { DifferenceRow, FigureSpec } from '../../run/result.js';
 import type { PolicyComparison } from './value.js';
 

@@ -17,9 +17,9 @@ import { adjustedSignificanceLevel, atSignificanceLevel } from '../../analysis/s
 import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
 import { pairedDifferences } from '../../analysis/sweep/paired-differences.js';
 import { groupBy } from '../../engine/index.js';
-import { type WordedAxis, wordsOf } from '../../explain/report/axis-words.js';
-import { unitOf } from '../../explain/report/grid.js';
-import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { type WordedAxis, wordsOf } from '../../explain/sweep/axis-words.js';
+import { unitOf } from '../../explain/sweep/grid.js';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
 import { pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
 import type { DifferenceRow } from '../../run/result.js';
 

@@ -1,6 +1,6 @@
 /* Says who led at the start of the runs that decide the result of `etcdsim limit`, if another leader might give another limit. */
 
-import { type CellRuns, leaderNote, leaderWarning, type NamedCells } from '../../explain/report/condition-notes.js';
+import { type CellRuns, leaderNote, leaderWarning, type NamedCells } from '../../explain/sweep/condition-notes.js';
 import { firstElectionOf } from '../../run/start-conditions.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import type { Limit, TriedValue } from './limit.js';

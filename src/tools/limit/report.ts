@@ -5,11 +5,11 @@
  * assertion does not pass. `bottleneck.relieved` has the runs of the failing value with much more of the scarce resource.
  */
 
-import { delayQuantity } from '../../explain/report/axis-words.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, figureTitle } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
+import { delayQuantity } from '../../explain/sweep/axis-words.js';
 import type { FigureSeries, FigureSpec } from '../../run/result.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';

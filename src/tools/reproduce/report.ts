@@ -9,8 +9,8 @@
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { SectionRow } from '../../explain/report/section.js';
-import { sweepReport } from '../../explain/report/sweep-report.js';
-import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { sweepReport } from '../../explain/sweep/sweep-report.js';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
 import {
   agreementByRole,
   agreementText,

@@ -11,11 +11,11 @@ import { UsageError } from '../../cli/failure.js';
 import { checkLabels } from '../../cli/figure-labels.js';
 import { printStderr } from '../../cli/output.js';
 import type { ValidScenario } from '../../cli/scenario-file.js';
-import { isStacked } from '../../explain/report/breakdown-figure.js';
-import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/report/figure-layout.js';
-import { unitOf } from '../../explain/report/grid.js';
-import type { SweptScenario } from '../../explain/report/swept-scenario.js';
-import { firstVarying } from '../../report/sweep-focus.js';
+import { isStacked } from '../../explain/sweep/breakdown-figure.js';
+import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/sweep/figure-layout.js';
+import { unitOf } from '../../explain/sweep/grid.js';
+import { firstVarying } from '../../explain/sweep/sweep-focus.js';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
 import { hasSeries } from '../../run/measuring/outcomes.js';
 
 interface ViewOptions extends FigureLayout {

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { isCutShort } from '../../../src/analysis/judging/cut-short.js';
 import { withoutMisleadingInterval } from '../../../src/analysis/statistics/many-comparisons.js';
 import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/paired-differences.js';
-import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
-import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
 import { runScenario } from '../../../src/run/index.js';
-import { madeUpSweep } from '../../explain/report/made-up-sweep.js';
+import { madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
 test.each([

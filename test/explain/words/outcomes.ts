@@ -1,9 +1,9 @@
 import type { DrillImpact } from '../../../src/analysis/drills/index.js';
-import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
 import { summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';
 import { rowsWith } from '../../tools/drill/made-up-drill.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from '../report/made-up-sweep.js';
+import { BALANCER, DELAY, DISK, madeUpSweep } from '../sweep/made-up-sweep.js';
 
 const TWO = ['round-robin', 'pick-leader'];
 const DELAYS = ['0ms', '10ms', '20ms'];

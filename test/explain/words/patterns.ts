@@ -1,6 +1,6 @@
 import { DAMAGE_KINDS, isCount, WHOLE_RUN } from '../../../src/analysis/judging/experiments/damage.js';
 import { waitsOf } from '../../../src/analysis/judging/experiments/waits.js';
-import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
 import { comparisonText } from '../../../src/explain/verdict/alternatives.js';
 import type { VerdictMetric } from '../../../src/explain/verdict/answer.js';
 import { differenceText } from '../../../src/explain/verdict/difference.js';

@@ -9,7 +9,7 @@ import { assert, expect, it } from 'vitest';
 import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import { type Different, outcomeOf } from '../../../src/analysis/judging/comparison.js';
 import { harmClassOf, withHarmTotals } from '../../../src/analysis/judging/harm.js';
-import { comparisonsOf, winnerOf } from '../../../src/explain/report/sweep-comparison.js';
+import { comparisonsOf, winnerOf } from '../../../src/explain/sweep/sweep-comparison.js';
 import { runScenario } from '../../../src/run/run.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 import { type DesignRuns, sideBySide } from '../../../src/tools/compare/design-results.js';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median, sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
 import { Observations } from '../../../src/model/observations.js';
 import { requestKind } from '../../../src/model/workload/latency-record.js';
 import { valueAxis } from '../../../src/report/axis.js';
@@ -16,7 +16,7 @@ import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
 import { runScenario } from '../../../src/run/run.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
-import { madeUpSweep } from '../../explain/report/made-up-sweep.js';
+import { madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
 
 const SCENARIO = `name: hang
 cluster: { leader: m1 }

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { withoutDistantQuota } from '../../../src/analysis/judging/projections.js';
 import { findBaseline } from '../../../src/analysis/sweep/baseline.js';
-import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
-import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
-import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
 import { colors } from '../../../src/report/table.js';
 import { printedSweep } from '../../../src/tools/sweep/printed.js';
 import { invoke } from '../../cli/invoke.js';
-import { DISK, madeUpSweep } from '../../explain/report/made-up-sweep.js';
+import { DISK, madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
 
 const printed = (swept: SweptScenario, asked?: readonly string[]): string => printedSweep(swept, asked, colors(false));
 

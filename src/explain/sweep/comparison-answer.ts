@@ -1,0 +1,236 @@
+/*
+ * Turns the main findings of a sweep's comparison (sweep-comparison.ts) into sentences. This file says which cells a sentence is about;
+ * explain/sweep/comparison-words.ts says what was found there. Every value that it quotes is in the comparison's table.
+ *
+ * A sentence covers several cells only along a numeric axis, such as the delay. For any other set of cells, it gives the
+ * largest and the smallest difference, and the table has the rest.
+ *
+ * Example: "Start-up time: at 15 ms or 30 ms one-way delay, pick leader is 1.17 to 1.22 times as fast as round robin, depending on
+ * one-way delay. The largest difference is 63.1 s versus 76.9 s, at 30 ms one-way delay."
+ *
+ * Terms: a *cell* is one combination of the sweep's axis values. A *row* compares a cell with the cell that has the *reference*
+ * value of the compared axis. A *finding* is a set of rows with the same result, such as `faster`.
+ */
+
+import {
+  type AxisComparison,
+  isResultOpen,
+  isUndecided,
+  relativeDifference,
+} from '../../analysis/judging/comparison.js';
+import { DELAY_AXIS } from '../../analysis/sweep/baseline.js';
+import { meanText, numberText } from '../../report/numbers.js';
+import type { PairedComparison } from '../../run/result.js';
+import { listed } from '../../words/list.js';
+import type { Yardstick } from '../report/metric-words.js';
+import { describeCell, describeCells, nameInSentence, settingOf, tryNameCells } from './axis-words.js';
+import { resultField } from './comparison-table.js';
+import {
+  claimText,
+  factorOf,
+  hasMissedFault,
+  hidesDifference,
+  isNotable,
+  MORE_RUNS_HINT,
+  UNTESTED_NOTE,
+  undecidedText,
+} from './comparison-words.js';
+import { isNumeric } from './figure-layout.js';
+import { gridTitle, unitText } from './grid.js';
+import {
+  type Finding,
+  largerUnclearRow,
+  meansOf,
+  type SweepComparison,
+  undecidedRow,
+  weakestRow,
+  winnerOf,
+} from './sweep-comparison.js';
+
+/** The sentences that a summary can use about one metric. All but `answer` may be empty. */
+export interface ResultSentences {
+  readonly answer: string;
+  /** A difference in the other direction, without which the answer would mislead. */
+  readonly contrary: string;
+  /** Said if there is room, the most useful first. */
+  readonly details: readonly string[];
+}
+
+export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): ResultSentences {
+  // A secondary metric, which has `hiddenRows`, gets one sentence rather than a headline.
+  const undecided = undecidedRow(comparison);
+  if (undecided !== undefined) {
+    const metric = gridTitle(comparison.grid);
+    const answer = comparison.hiddenRows
+      ? `${metric}: ${undecidedClause(undecided, comparison)}.`
+      : undecidedText(`${metric}: ${bothMeansText(undecided, comparison)}`, undecided.paired!.n);
+    return { answer, contrary: '', details: [] };
+  }
+
+  const [whole, ...others] = comparison.findings as readonly [Finding, ...Finding[]];
+  const first = fitToOneSentence(whole, comparison);
+  const contrary = others.find((each) => winnerOf(each) !== undefined && winnerOf(each) !== winnerOf(first));
+  const isUntested = first.outcome.kind === 'different' && !first.outcome.isTested && !comparison.hiddenRows;
+  const isOneOfMany = first !== whole && isNotable(first.outcome);
+  const title = `${gridTitle(comparison.grid)}${isUntested ? ', in one run each' : ''}`;
+  const { small, largest } = sizeTexts(first, comparison, yardstick);
+  return {
+    answer: `${title}: ${noDifferenceText(comparison) ?? findingText(first, comparison)}.`,
+    contrary: contrary === undefined ? '' : `But ${findingText(fitToOneSentence(contrary, comparison), comparison)}.`,
+    details: [small, isOneOfMany ? otherEndText(first, comparison) : largest],
+  };
+}
+
+/**
+ * The sentences that call a difference small, or the largest. A reader checks both against the whole table, so they allow for a
+ * larger difference that the headline has left out.
+ */
+function sizeTexts(
+  headline: Finding,
+  comparison: SweepComparison,
+  yardstick: Yardstick | undefined,
+): { readonly small: string; readonly largest: string } {
+  const { rows, grid } = comparison;
+  const larger = largerUnclearRow(comparison);
+  const pairs = rows.filter((row) => isNotable(row.outcome) || row === larger).map(({ paired }) => paired!);
+  const small = smallDifferenceText(pairs, yardstick, unitText(grid, grid.metric));
+  if (larger === undefined) return { small, largest: largestText(headline, comparison) };
+  // If even the larger difference is small, it needs no sentence of its own.
+  if (small !== '') return { small, largest: '' };
+  return {
+    small,
+    largest: `A larger difference is ${resultField(larger, comparison)} (${bothMeansText(larger, comparison)}).`,
+  };
+}
+
+/** `at 15 ms one-way delay, 26 s with pick leader and 49 s with round robin` */
+function bothMeansText(row: AxisComparison, { grid, axis, otherAxes, reference }: SweepComparison): string {
+  const [own, other] = meansOf(row).map((mean) => meanText(mean!, unitText(grid, grid.metric)));
+  const where = describeCell(otherAxes, row.cell);
+  return `${where && `${where}, `}${own} with ${settingOf(axis, row.value)} and ${other} with ${settingOf(axis, reference)}`;
+}
+
+/** An undecided result, for a sentence that is not the headline. */
+export function undecidedClause(row: AxisComparison, comparison: SweepComparison): string {
+  return `undecided (${bothMeansText(row, comparison)})`;
+}
+
+/** More values than these are not named in one sentence. */
+const MAX_NAMED = 4;
+
+/** Returns the finding unchanged if one sentence can cover its rows, or else reduced to the row with the largest difference. */
+function fitToOneSentence(finding: Finding, { rows: all, otherAxes }: SweepComparison): Finding {
+  const { outcome, rows, largest } = finding;
+  const values = new Set(rows.map(({ value }) => value));
+  const where = tryNameCells(
+    otherAxes,
+    rows,
+    all.filter(({ value }) => values.has(value)),
+  );
+  const isAlongDelay = otherAxes.length === 1 && otherAxes[0]!.path === DELAY_AXIS;
+  const isAlongNumericAxes = values.size === 1 && where !== undefined && otherAxes.every(isNumeric);
+  const isEverywhere = where === '' && !isNotable(outcome);
+  const fitsOneSentence =
+    rows.length === 1 || (values.size <= MAX_NAMED && (isAlongDelay || isAlongNumericAxes || isEverywhere));
+  return fitsOneSentence ? finding : { ...finding, rows: [largest] };
+}
+
+/** The text for several cells that are all comparable and show no clear difference; otherwise undefined. */
+function noDifferenceText(comparison: SweepComparison): string | undefined {
+  const { findings, rows, axis, reference, hiddenRows } = comparison;
+  const isOneFinding = findings.length === 1 && fitToOneSentence(findings[0]!, comparison) === findings[0];
+  if (
+    isOneFinding ||
+    hiddenRows ||
+    rows.some(({ outcome, paired }) => isNotable(outcome) || hidesDifference(outcome) || hasMissedFault(paired!))
+  )
+    return undefined;
+  return `no clear difference from ${settingOf(axis, reference)} was found`;
+}
+
+function findingText(finding: Finding, comparison: SweepComparison): string {
+  const { outcome, rows, largest } = finding;
+  const { axis, otherAxes, factorKind, isSpeed } = comparison;
+  const values = [...new Set(rows.map(({ value }) => value))];
+  const varying = [axis, ...otherAxes].filter(({ path }) => rows.some(({ cell }) => cell[path] !== largest.cell[path]));
+  const named =
+    values.length === 1
+      ? settingOf(axis, values[0])
+      : settingOf(axis, listed(values.map((value) => nameInSentence(axis, value))));
+  const claim = claimText({
+    outcome,
+    subject: named,
+    isPlural: values.length > 1,
+    reference: settingOf(axis, comparison.reference),
+    isSpeed,
+    factorKind,
+    factors: rows.map(({ paired }) => factorOf(paired, factorKind)),
+    varying: listed(varying.map(({ name }) => name)),
+  });
+
+  const rowsOfValues = comparison.rows.filter(({ value }) => values.includes(value));
+  const where = describeCells(otherAxes, rows, rowsOfValues);
+  const means = hasOnePairOfMeans(finding, comparison) ? ` (${versusText(largest, comparison)})` : '';
+  return `${where && `${where}, `}${claim}${means}`;
+}
+
+/** Whether all cells of a finding have the same two means, which its sentence can then give. */
+function hasOnePairOfMeans({ outcome, rows }: Finding, comparison: SweepComparison): boolean {
+  return !hidesDifference(outcome) && new Set(rows.map((row) => versusText(row, comparison))).size === 1;
+}
+
+/** `83.7 s versus 104 s` */
+function versusText(row: AxisComparison, { grid }: SweepComparison): string {
+  const texts = meansOf(row).map((mean) => meanText(mean!, unitText(grid, grid.metric)));
+  return row.outcome.kind === 'identical' ? texts[0]! : texts.join(' versus ');
+}
+
+/** A headline about the largest of many differences shows the best case, so this sentence adds the worst. */
+function otherEndText(headline: Finding, comparison: SweepComparison): string {
+  const row = weakestRow(comparison);
+  if (row === undefined || versusText(row, comparison) === versusText(headline.largest, comparison))
+    return 'The table shows more differences.';
+  if (isUndecided(row)) return `At the other end, the result is ${undecidedClause(row, comparison)}.`;
+  return `At the other end, ${findingText({ ...headline, outcome: row.outcome, rows: [row], largest: row }, comparison)}.`;
+}
+
+/** A sentence about several cells quotes no means, so this sentence adds the means of the largest difference. */
+function largestText(finding: Finding, comparison: SweepComparison): string {
+  const { outcome, rows, largest } = finding;
+  if (hasOnePairOfMeans(finding, comparison) || !isNotable(outcome)) return '';
+  const { axis, otherAxes } = comparison;
+  const axes = rows.every(({ value }) => value === largest.value) ? otherAxes : [axis, ...otherAxes];
+  return `The largest difference is ${versusText(largest, comparison)}, ${describeCell(axes, largest.cell)}.`;
+}
+
+/** A hint if more replications are needed for a significance test, or might change its result; otherwise empty. */
+export function replicationsText(comparisons: readonly SweepComparison[]): string {
+  const rows = comparisons.flatMap((comparison) => comparison.rows);
+  if (rows.some(({ outcome, paired }) => paired?.n === 1 && !hidesDifference(outcome))) return UNTESTED_NOTE;
+  // An undecided headline asks for more replications itself.
+  const [main] = comparisons;
+  if (main === undefined || undecidedRow(main)) return '';
+  return rows.some(isUndecided) || isResultOpen(main.rows) ? MORE_RUNS_HINT : '';
+}
+
+/** A difference is small up to this share of the yardstick. */
+const SMALL_RATIO = 0.02;
+/** From this fraction of the larger mean, a difference looks large. */
+const STRIKING_RATIO = 0.1;
+
+/**
+ * A caveat for differences that are large in percent, but small beside a yardstick, such as an SLO or an asserted limit.
+ *
+ * @param unit what follows a value: ` ms`
+ */
+export function smallDifferenceText(
+  pairs: readonly PairedComparison[],
+  yardstick: Yardstick | undefined,
+  unit: string,
+): string {
+  if (yardstick === undefined || pairs.every((pair) => !(relativeDifference(pair) >= STRIKING_RATIO))) return '';
+  const maxDifference = pairs.reduce((size, { difference }) => Math.max(size, Math.abs(difference)), 0);
+  const isBelow = pairs.every(({ mean, baselineMean }) => Math.max(mean, baselineMean) < yardstick.value);
+  if (maxDifference > SMALL_RATIO * yardstick.value || !isBelow) return '';
+  return `The difference is small: ${pairs.length > 1 ? 'at most ' : ''}${numberText(maxDifference)}${unit}, against ${yardstick.name}.`;
+}

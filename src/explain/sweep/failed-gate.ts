@@ -1,0 +1,54 @@
+/*
+ * The summary of a *failed gate*: a sweep in which an assertion fails. It says where the assertions fail, and what to do about
+ * runs that could not be checked. It does not say which cell is better, as the full summary does (sweep-answer.ts).
+ *
+ * A *cell* is one combination of the settings that the sweep varies. A run is *unchecked* if it does not show whether an
+ * assertion holds, for example because it ended during an outage.
+ */
+
+import type { Assertion } from '../../analysis/judging/assertions.js';
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { failedRuns } from '../../analysis/judging/judgement.js';
+import { estimateOf } from '../../analysis/statistics/estimate.js';
+import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.js';
+import { isLoadPart, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.js';
+import { sentences } from '../../words/list.js';
+import type { Headline } from '../report/section.js';
+import { assertionAnswer } from './assertion-answer.js';
+import { analysisOf, type SweptScenario } from './swept-scenario.js';
+
+const FULL_DATABASE_NOTE = 'That will not help if the database is still full: it exceeded its quota during the run.';
+
+/** Undefined if no assertion fails. */
+export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
+  const { cells, assertions = [] } = swept;
+  if (assertions.every((assertion) => failedRuns(assertion, cells).length === 0)) return undefined;
+  // The grid may have its metric in kB or MB, but limits are in bytes.
+  const { answer, reason } = assertionAnswer({ ...analysisOf(swept).grid, cells }, assertions, swept.planned)!;
+  const hints = assertions.flatMap((assertion) =>
+    failedRuns(assertion, cells)
+      .filter(({ finding }) => finding.kind === 'not-checked')
+      .map(({ run }) => uncheckedHint(assertion, run)),
+  );
+  return { answer, reason: sentences(reason, ...new Set(hints)) };
+}
+
+/** What to change so that an unchecked run decides the assertion. */
+function uncheckedHint({ metric }: Assertion, run: CellResult): string {
+  const [missed] = notInjectedIn(run.metrics);
+  if (missed?.reason === 'never-injected') return 'Check that each fault is due before the run ends, and has a target.';
+  if (missed?.reason === 'refused') {
+    const count = run.metrics['operations_refused']?.value ?? 1;
+    return `If etcd is meant to refuse ${count === 1 ? 'the operation' : 'these operations'}, assert operations_refused = ${count}.`;
+  }
+  // The failed assertion itself advises `stop.when-done`.
+  if (missed?.isPreempted) return '';
+  if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
+  if (unfinishedIn(run.metrics).length > 0 && !run.metrics[metric]?.isLowerBound)
+    return 'Raise stop.after, or find out what holds up the step that never finished.';
+
+  // The metric is a lower bound, or the run ended before it was measured.
+  const found = run.metrics[metric];
+  const hint = found === undefined ? LONGER_RUN_HINT : finishingHint([estimateOf([run], { metric, unit: found.unit })]);
+  return sentences(hint, run.metrics['quota_reached']?.value ? FULL_DATABASE_NOTE : '');
+}

@@ -1,0 +1,175 @@
+/*
+ * The summary that is printed above a sweep's tables. An *axis* is a setting that the sweep varies, and a *cell* is one
+ * combination of the axes' values.
+ *
+ * The summary has at most three sentences: where the assertions fail, if there are any; the result in the main metric; and what
+ * contradicts that result, or else the axis that it depends on. A balancer from a plug-in adds a sentence, and so do the runs' start
+ * conditions (condition-notes.ts). The *caveats* are what the reader has to know to trust it, and are never left out.
+ * A *harm* is a metric of what users suffer, such as lost writes or failed requests.
+ */
+
+import { greatest } from 'd3-array';
+import { omitsUnanswered } from '../../analysis/judging/cut-short.js';
+import { harmClassOf, harmMetricsOf, isMaterial } from '../../analysis/judging/harm.js';
+import { balancerAxisOf } from '../../analysis/sweep/baseline.js';
+import { finishingHint, meansText, meanText } from '../../report/numbers.js';
+import { listed, sentences } from '../../words/list.js';
+import { metricPhrase, yardstickOf } from '../report/metric-words.js';
+import type { Headline } from '../report/section.js';
+import { phraseIn } from '../report/successful-latency.js';
+import { assertionAnswer } from './assertion-answer.js';
+import { describeCell, scenarioIn } from './axis-words.js';
+import { kubernetesNotes } from './cell-notes.js';
+import { comparisonAnswer, type ResultSentences, replicationsText } from './comparison-answer.js';
+import { leaderNote, namedCellsOf, oneEndpointNote, phaseNote } from './condition-notes.js';
+import { isTrend, rangeAnswer, trendAnswer } from './course-answer.js';
+import { cutShortHint } from './cut-short-hint.js';
+import { falseAlarmsText } from './false-alarms.js';
+import {
+  type Grid,
+  gridCells,
+  groupedText,
+  missedFaultsText,
+  unansweredText,
+  unfinishedText,
+  unitText,
+} from './grid.js';
+import { ownBalancerTexts } from './own-balancers.js';
+import { rankingText, rankSettings } from './sample-ranking.js';
+import { comparisonsOf, meansOf, otherAxisEffect, type SweepComparison, undecidedRow } from './sweep-comparison.js';
+import type { Focus } from './sweep-focus.js';
+import { analysisOf, type SweptScenario } from './swept-scenario.js';
+
+/** Its `reason` is the rest of the summary followed by the caveats. A terminal prints the tables between the two. */
+interface SweepAnswer extends Headline {
+  /** Whether the headline is the outcome of the assertions. */
+  readonly isAboutAssertions: boolean;
+  /** The beginning of `summary`: what the headline depends on, such as who was elected. */
+  readonly conditions: string;
+  readonly summary: string;
+  readonly caveats: string;
+  /** The metric and the axis that the summary is about. */
+  readonly focus: Focus;
+}
+
+const MAX_SENTENCES = 3;
+
+/** @param tabulated the metrics that the caller shows in tables of its own */
+export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] = []): SweepAnswer {
+  const { grid, focus } = analysisOf(swept);
+  const comparisons = comparisonsOf(swept);
+  const [main, ...others] = comparisons;
+  // The grid may have its metric in kB or MB, but limits are in bytes.
+  const asserted = assertionAnswer({ ...grid, cells: swept.cells }, swept.assertions ?? [], swept.planned);
+  const result = resultOf(main, swept);
+
+  // Details refer to the main result, and would be misread after any other result, so they appear only if there is none.
+  const tradeOffs = others.filter(({ isOfPart }, i) => i === 0 || isOfPart).map((each) => resultOf(each, swept).answer);
+  const further = [result.contrary, ...tradeOffs, main && otherAxisText(main, swept)].filter(Boolean);
+  const following = further.length > 0 ? further : result.details;
+  const all = [asserted?.answer, result.answer, rankingText(rankSettings(grid)), ...following];
+  const [answer = '', ...rest] = all.filter(Boolean).slice(0, MAX_SENTENCES);
+  const cells = namedCellsOf(swept.cells, grid.axes);
+  const conditions = sentences(leaderNote(cells), balancerAxisOf(swept.axes) && oneEndpointNote(cells));
+  const summary = sentences(conditions, ...rest, ...ownBalancerTexts(swept, result.answer));
+
+  const caveats = sentences(
+    asserted?.reason,
+    missedFaultsText(grid),
+    unusualRunsText(grid),
+    cutShortText(comparisons),
+    cutShortAdvice(comparisons, swept) || finishingHint(gridCells(grid).map(({ interval }) => interval)),
+    otherHarmsText(grid, comparisons, tabulated),
+    replicationsText(comparisons),
+    phaseNote(swept.cells),
+    falseAlarmsText(swept.cells),
+    kubernetesNotes(grid),
+    fileAxesText(grid, swept),
+  );
+  return {
+    answer,
+    isAboutAssertions: asserted !== undefined,
+    conditions,
+    summary,
+    caveats,
+    reason: sentences(summary, caveats),
+    focus,
+  };
+}
+
+function resultOf(comparison: SweepComparison | undefined, swept: SweptScenario): ResultSentences {
+  if (comparison !== undefined && !isTrend(comparison)) {
+    return comparisonAnswer(comparison, yardstickOf(comparison.grid.metric, swept.assertions));
+  }
+  const { answer, reason } = comparison ? trendAnswer(comparison) : rangeAnswer(analysisOf(swept).grid);
+  return { answer, contrary: '', details: [reason] };
+}
+
+/** `But varying disk changes the request latency: from 2 ms with disk = nvme to 9 ms with disk = hdd (both with members = 3).` */
+function otherAxisText(main: SweepComparison, swept: SweptScenario): string {
+  const effect = otherAxisEffect(main, swept);
+  if (effect === undefined) return '';
+  const { along, row } = effect;
+  const { grid, axis, otherAxes } = along;
+  const [own, reference] = meansOf(row).map((mean) => meanText(mean!, unitText(grid, grid.metric)));
+  const at = (value: string): string => describeCell([axis], { [axis.path]: value });
+  return `${undecidedRow(main) ? 'Varying' : 'But varying'} ${axis.name} changes the ${phraseIn(grid.cells, grid.metric)}: from ${reference} ${at(along.reference)} to ${own} ${at(row.value)} (both ${describeCell(otherAxes, row.cell)}).`;
+}
+
+/** The range of each kind of harm that has no table. A harm that all cells share decides nothing, but must not go unmentioned. */
+function otherHarmsText(grid: Grid, comparisons: readonly SweepComparison[], tabulated: readonly string[]): string {
+  if (comparisons.length === 0) return '';
+  const meansIn = (metric: string) => gridCells({ ...grid, metric }).map(({ interval }) => interval);
+  const showsHarm = (metric: string): boolean => meansIn(metric).some(({ mean }) => isMaterial(metric, mean, 0));
+  // A table with no errors does not show that requests stayed unanswered.
+  const shown = new Set(
+    [...comparisons.map((each) => each.grid.metric), ...tabulated.filter(showsHarm)].map(harmClassOf),
+  );
+  const texts: string[] = [];
+  for (const metric of harmMetricsOf(grid.cells)) {
+    if (shown.has(harmClassOf(metric)) || !showsHarm(metric)) continue;
+    shown.add(harmClassOf(metric));
+    texts.push(metricPhrase(metric, [meansText(meansIn(metric), unitText(grid, metric))]));
+  }
+  return texts.length === 0 ? '' : `Not in the tables: ${listed(texts)}.`;
+}
+
+const isCutShort = ({ rows }: SweepComparison): boolean => rows.some(({ paired }) => paired?.isCutShort);
+
+/** What to do about the first comparison that is cut short; empty if there is none. */
+function cutShortAdvice(comparisons: readonly SweepComparison[], swept: SweptScenario): string {
+  const metric = comparisons.find(isCutShort)?.grid.metric;
+  if (metric === undefined) return '';
+  const worst = greatest(
+    swept.cells.filter((run) => omitsUnanswered([run], metric)),
+    ({ metrics }) => metrics['unanswered']?.value ?? 0,
+  );
+  const scenario = scenarioIn(swept, worst?.cell);
+  return cutShortHint(metric, scenario ? [scenario] : []);
+}
+
+/** Which cells have unanswered requests that a comparison leaves out. */
+function cutShortText(comparisons: readonly SweepComparison[]): string {
+  const affected = comparisons.find(isCutShort);
+  if (affected === undefined) {
+    // A count of errors would pass for all failures, even if it decides nothing.
+    const errors = comparisons.find(({ grid }) => harmClassOf(grid.metric) === 'failed requests');
+    return errors === undefined ? '' : unansweredText(errors.grid);
+  }
+  // If there is only one row, the headline gives the reason.
+  return affected.rows.length > 1 ? unansweredText(affected.grid) : '';
+}
+
+/** What the means of the main metric hide: separate groups, and runs without an exact value. */
+function unusualRunsText(grid: Grid): string {
+  const cells = gridCells(grid).map((each) => ({ ...each, interval: { ...each.interval, notInjected: 0 } }));
+  return sentences(groupedText(grid, cells), unfinishedText(grid, cells));
+}
+
+/** Whoever types `--vary` may not expect that the axes of the scenario file still apply. */
+function fileAxesText({ axes }: Grid, { typed = [] }: SweptScenario): string {
+  const varied = axes.filter(({ values }) => values.length > 1);
+  const fileAxes = varied.filter(({ path }) => !typed.includes(path));
+  if (fileAxes.length === 0 || fileAxes.length === varied.length) return '';
+  return `The scenario file itself varies ${listed(fileAxes.map(({ name }) => name))}.`;
+}

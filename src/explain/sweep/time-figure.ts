@@ -1,0 +1,103 @@
+/*
+ * The figures of `--x time`, from the first replication of each cell: the chosen metric with the faults shaded, or else the requests
+ * that each member received, and who led.
+ *
+ * A *cell* is one combination of the sweep's axis values. An asterisk marks a run in which a planned fault was not injected.
+ */
+
+import type { CellResult } from '../../analysis/judging/cell.js';
+import { groupBy } from '../../engine/index.js';
+import { spansWideRange } from '../../report/axis.js';
+import type { LinePanel, PanelFigureSpec } from '../../report/line-figure.js';
+import { missedFaultsOf } from '../../run/measuring/bounds.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
+import { pointsOf } from '../../run/measuring/outcomes.js';
+import { pathsSetBy } from '../../scenario/sweep/cases.js';
+import { sentences } from '../../words/list.js';
+import { figureTitle } from '../report/metric-words.js';
+import { titleIn } from '../report/successful-latency.js';
+import { cdfRoles, type FigureLayout } from './figure-layout.js';
+import type { Grid } from './grid.js';
+import { unansweredText } from './latency-cdf.js';
+import { limitPanels, nameBy, starNoteOf } from './plotted.js';
+
+const TITLE = 'Requests per second';
+
+/** The request rate of each member over time, with one panel per cell. All panels share a scale. */
+export function timeFigure({ axes, cells, metric }: Grid): PanelFigureSpec | undefined {
+  const titleOf = nameBy(axes.filter(({ values }) => values.length > 1));
+  const runs = cells.filter(({ requestRates }) => requestRates !== undefined);
+  if (runs.length === 0) return undefined;
+  const isStarred = (run: CellResult): boolean => missedFaultsOf(run, metric).length > 0;
+  const panelOf = (run: CellResult): LinePanel => {
+    const { stepSec, members, leaders } = run.requestRates!;
+    const series = Object.entries(members).map(([name, rates]) => ({
+      name,
+      points: rates.map((rate, i) => [(i + 1) * stepSec, rate] as const),
+    }));
+    return { title: titleOf(run) + (isStarred(run) ? '*' : ''), series, leaders };
+  };
+  const { panels, note } = limitPanels(runs.map(panelOf));
+  return {
+    title: TITLE,
+    aside: 'by member, over time',
+    xLabel: 'Time',
+    xUnit: 's',
+    xEnds: [0],
+    yLabel: TITLE,
+    panels,
+    isShared: true,
+    note: sentences(
+      note,
+      starNoteOf(runs),
+      panels.some(({ leaders }) => leaders === undefined) ? 'etcdsim 1.1.0 did not record which member led.' : '',
+    ),
+  };
+}
+
+/** Each cell is a line. Cells with different faults get different panels, unless the user puts them into one. */
+export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayout): PanelFigureSpec {
+  const runs = grid.cells.filter(({ outcomes }) => outcomes !== undefined);
+  const faultAxes = grid.scenario.axes.filter(
+    (axis) => axis.path !== layout.series && pathsSetBy(axis).some((path) => path.startsWith('faults')),
+  );
+  const { series } = cdfRoles(
+    grid.axes.filter(({ path }) => !faultAxes.some((axis) => axis.path === path)),
+    layout,
+    grid.compared?.path,
+  );
+  const isStarred = (run: CellResult): boolean => missedFaultsOf(run, metric).length > 0;
+
+  const panelOf = ([title, panelRuns]: readonly [string, readonly CellResult[]]): LinePanel => {
+    const faults = new Map(
+      panelRuns.flatMap(({ outcomes }) => outcomes!.faults).map((each) => [`${each.name} ${each.fromSec}`, each]),
+    );
+    const lines = panelRuns.map((run) => {
+      const points = pointsOf(run.outcomes!, metric);
+      return {
+        name: nameBy(series ? [series] : [])(run),
+        points,
+        starred: isStarred(run) ? points.slice(-1).map(([sec]) => sec) : [],
+      };
+    });
+    return { title, series: lines, faults: [...faults.values()].sort((a, b) => a.fromSec - b.fromSec) };
+  };
+  const panelAxes = grid.axes.filter((axis) => axis !== series && axis.values.length > 1);
+  const { panels, note } = limitPanels([...groupBy(runs, nameBy(panelAxes))].map(panelOf));
+
+  const quantity = figureTitle(metric, titleIn(grid.cells, metric));
+  const isLatency = declarationOf(metric)?.unit === 'ms';
+  const values = runs.flatMap(({ outcomes }) => pointsOf(outcomes!, metric).map(([, value]) => value));
+  return {
+    title: `${quantity}, over time`,
+    xLabel: metric === 'throughput' ? 'Time' : 'Send time',
+    xUnit: 's',
+    xEnds: [0, ...runs.map(({ outcomes }) => outcomes!.endSec)],
+    yLabel: `${quantity} (${isLatency ? 'ms' : '/s'})`,
+    isYLogarithmic: layout.log?.includes('y') ?? (isLatency && spansWideRange(values)),
+    panels,
+    isShared: true,
+    hasLegend: true,
+    note: sentences('Each line is one run.', isLatency ? unansweredText(runs) : '', note, starNoteOf(runs)),
+  };
+}
