@@ -1,7 +1,7 @@
 import type { Accuracy } from '../../src/page/accuracy/accuracy.js';
 import { AGREEMENT_HEAD, agreementCells, ROLES } from '../../src/report/accuracy.js';
-import { accuracyFigure } from '../../src/report/accuracy-figure.js';
-import { NARROW } from '../../src/report/plot-frame.js';
+import { accuracyFigure } from '../../src/report/figures/accuracy-figure.js';
+import { NARROW } from '../../src/report/figures/plot-frame.js';
 import { accuracyIn } from '../../src/tools/reproduce/accuracy.js';
 import { QUESTION_LEGEND } from '../../src/tools/reproduce/predictions.js';
 import { conclusion, startUpCells } from '../../src/tools/reproduce/start-up.js';

@@ -1,5 +1,5 @@
 import type { Plugin, Rolldown } from 'vite';
-import { escapeXml } from '../../src/report/figure-frame.js';
+import { escapeXml } from '../../src/report/figures/figure-frame.js';
 import { type Notice, noticesFor } from './notices.js';
 
 /* Puts the licences of everything that is bundled into the program and into the playground. */

@@ -11,7 +11,7 @@ const texts = () => import('../../dist/report/accuracy.js');
 const startUps = () => import('../../dist/tools/reproduce/start-up.js');
 
 export async function accuracyChart() {
-  const { accuracyFigure } = await import('../../dist/report/accuracy-figure.js');
+  const { accuracyFigure } = await import('../../dist/report/figures/accuracy-figure.js');
   return accuracyFigure((await accuracy()).rows);
 }
 

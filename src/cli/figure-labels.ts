@@ -1,7 +1,7 @@
 /* The flags that set the title and the axis labels of a chart. */
 
 import { Option } from '@commander-js/extra-typings';
-import type { OwnLabels } from '../report/figure.js';
+import type { OwnLabels } from '../report/figures/figure.js';
 import { requireOtherFlag } from './command.js';
 
 export const titleOption = () =>

@@ -1,4 +1,4 @@
-import { escapeXml } from './figure-frame.js';
+import { escapeXml } from './figures/figure-frame.js';
 
 /** The tests of one subject. */
 export interface JunitSuite {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { cleanText } from '../../src/report/clean-text.js';
 import { runCsv, sweepCsv } from '../../src/report/csv.js';
-import { escapeXml } from '../../src/report/figure-frame.js';
+import { escapeXml } from '../../src/report/figures/figure-frame.js';
 import { toJson } from '../../src/report/json.js';
 import { markdownText } from '../../src/report/markdown.js';
 import { colors, renderTable } from '../../src/report/table.js';

@@ -7,7 +7,7 @@
  * sweep-answer.ts words the answer, and grid-figure.ts chooses the figure.
  */
 
-import { escapeXml } from '../../report/figure-frame.js';
+import { escapeXml } from '../../report/figures/figure-frame.js';
 import { CONTENT_ID, type ReportContent } from './content.js';
 import { type ReportSection, sectionsHtml } from './section.js';
 

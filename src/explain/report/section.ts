@@ -1,8 +1,8 @@
 /* The *sections* of which a report consists, and their rendering as static HTML. */
 
-import { type Figure, figureSvg } from '../../report/figure.js';
-import { escapeXml } from '../../report/figure-frame.js';
-import { NARROW } from '../../report/plot-frame.js';
+import { type Figure, figureSvg } from '../../report/figures/figure.js';
+import { escapeXml } from '../../report/figures/figure-frame.js';
+import { NARROW } from '../../report/figures/plot-frame.js';
 import { unbroken } from '../../words/number.js';
 import { REPORT_ID, type ReportContent } from './content.js';
 

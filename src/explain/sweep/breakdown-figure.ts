@@ -8,8 +8,8 @@
 
 import { mean } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
+import type { Stack, StackFigureSpec } from '../../report/figures/stack-figure.js';
 import { STAR_NOTE } from '../../report/numbers.js';
-import type { Stack, StackFigureSpec } from '../../report/stack-figure.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText } from '../../words/number.js';
 import { metricPhrase } from '../report/metric-words.js';

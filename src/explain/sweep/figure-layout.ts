@@ -6,8 +6,8 @@
  */
 
 import { DELAY_AXIS, findAxis, optionError } from '../../analysis/sweep/baseline.js';
-import type { OwnLabels } from '../../report/figure.js';
-import { SERIES_COLORS } from '../../report/series-names.js';
+import type { OwnLabels } from '../../report/figures/figure.js';
+import { SERIES_COLORS } from '../../report/figures/series-names.js';
 import { withMedian } from '../../run/measuring/metric-search.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import type { SweepAxis } from '../../scenario/config.js';

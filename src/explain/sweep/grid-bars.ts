@@ -11,8 +11,8 @@
 
 import { greatest, max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
-import { sharesScale, spansWideRange } from '../../report/axis.js';
-import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/bar-figure.js';
+import { sharesScale, spansWideRange } from '../../report/figures/axis.js';
+import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/figures/bar-figure.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, labelOf, type WordedAxis } from './axis-words.js';
 import type { AxisRoles } from './figure-layout.js';

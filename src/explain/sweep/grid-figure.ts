@@ -1,15 +1,15 @@
 /*
- * Chooses the kind of figure for a sweep, and distributes its cells among lines and panels. report/figure.ts draws the result.
+ * Chooses the kind of figure for a sweep, and distributes its cells among lines and panels. report/figures/figure.ts draws the result.
  *
  * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
  * over all cells. Each axis has a *role* in the figure: x axis, series or panels (figure-layout.ts).
  */
 
 import { groupBy } from '../../engine/index.js';
-import { spansWideRange, suitsLogScale } from '../../report/axis.js';
-import type { PaperFigure } from '../../report/figure.js';
-import type { HeatMapSpec } from '../../report/heat-map.js';
-import type { LinePanel } from '../../report/line-figure.js';
+import { spansWideRange, suitsLogScale } from '../../report/figures/axis.js';
+import type { PaperFigure } from '../../report/figures/figure.js';
+import type { HeatMapSpec } from '../../report/figures/heat-map.js';
+import type { LinePanel } from '../../report/figures/line-figure.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, type WordedAxis } from './axis-words.js';

@@ -1,6 +1,6 @@
 /*
  * The latency CDF of a sweep and of a single run, as a figure, a table for programs, and a section of a report.
- * run/measuring/latency-counts.ts says what a latency is, and report/cdf.ts what the figure shows.
+ * run/measuring/latency-counts.ts says what a latency is, and report/figures/cdf.ts what the figure shows.
  *
  * In a sweep, each cell (one combination of axis values) is a line. The lines of a panel differ in the balancer, or else in the
  * compared axis. The other axes give the panels.
@@ -10,10 +10,10 @@ import { sum } from 'd3-array';
 import type { CellResult } from '../../analysis/judging/cell.js';
 import { groupBy } from '../../engine/index.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
-import { type CdfPanel, cdfFigure, cdfOf } from '../../report/cdf.js';
 import type { Table } from '../../report/columns.js';
-import type { Labelled } from '../../report/figure.js';
-import type { PanelFigureSpec } from '../../report/line-figure.js';
+import { type CdfPanel, cdfFigure, cdfOf } from '../../report/figures/cdf.js';
+import type { Labelled } from '../../report/figures/figure.js';
+import type { PanelFigureSpec } from '../../report/figures/line-figure.js';
 import { numberText } from '../../report/numbers.js';
 import { type Histogram, type LatencyCounts, pooled, quantileMs } from '../../run/measuring/latency-counts.js';
 import { sentences } from '../../words/list.js';

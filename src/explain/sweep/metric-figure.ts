@@ -6,7 +6,7 @@
  */
 
 import { groupBy } from '../../engine/index.js';
-import type { PanelFigureSpec } from '../../report/line-figure.js';
+import type { PanelFigureSpec } from '../../report/figures/line-figure.js';
 import { unitSuffix } from '../../report/numbers.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';

@@ -6,7 +6,7 @@
 import { meaningIn } from '../../analysis/judging/metric-meaning.js';
 import { compareRuns } from '../../analysis/judging/paired-runs.js';
 import type { SweepBaseline } from '../../analysis/sweep/baseline.js';
-import type { PaperFigure } from '../../report/figure.js';
+import type { PaperFigure } from '../../report/figures/figure.js';
 import type { Ratio } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';

@@ -7,7 +7,7 @@
  */
 
 import { failedRuns } from '../../analysis/judging/judgement.js';
-import type { Labelled, PaperFigure } from '../../report/figure.js';
+import type { Labelled, PaperFigure } from '../../report/figures/figure.js';
 import { meansText } from '../../report/numbers.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import type { ReportOfCommand } from '../report/document.js';

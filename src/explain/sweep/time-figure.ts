@@ -7,8 +7,8 @@
 
 import type { CellResult } from '../../analysis/judging/cell.js';
 import { groupBy } from '../../engine/index.js';
-import { spansWideRange } from '../../report/axis.js';
-import type { LinePanel, PanelFigureSpec } from '../../report/line-figure.js';
+import { spansWideRange } from '../../report/figures/axis.js';
+import type { LinePanel, PanelFigureSpec } from '../../report/figures/line-figure.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { pointsOf } from '../../run/measuring/outcomes.js';

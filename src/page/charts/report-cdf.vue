@@ -2,8 +2,8 @@
 /* The latency CDF of the run that a report shows. Like the other charts, it follows edits of the scenario. */
 import { computed } from 'vue';
 import { runCdfSections } from '../../explain/sweep/latency-cdf.js';
-import { figureSvg } from '../../report/figure.js';
-import { NARROW } from '../../report/plot-frame.js';
+import { figureSvg } from '../../report/figures/figure.js';
+import { NARROW } from '../../report/figures/plot-frame.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
 

@@ -5,8 +5,8 @@
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
 import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
-import { COLORS } from '../../report/colors.js';
-import { escapeXml, px, wrapText } from '../../report/figure-frame.js';
+import { COLORS } from '../../report/figures/colors.js';
+import { escapeXml, px, wrapText } from '../../report/figures/figure-frame.js';
 import { memberColor } from '../member-color.js';
 import { session } from '../session.js';
 import { fileNameOf, saveFile } from '../share/save.js';

@@ -6,7 +6,7 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import { MEMBER_LINES } from '../../report/colors.js';
+import { MEMBER_LINES } from '../../report/figures/colors.js';
 import type { Role } from '../../run/recording/recording.js';
 import { memberColor, memberTextColor } from '../member-color.js';
 import { player } from '../player.js';

@@ -5,7 +5,7 @@
  * Lengths are in layout units: the sheet is `WIDTH` units wide, and each unit is `scale` pixels.
  */
 import { encode } from 'uqr';
-import { COLORS } from '../../report/colors.js';
+import { COLORS } from '../../report/figures/colors.js';
 import { unbroken } from '../../words/number.js';
 
 /** The content of a shared image, besides the cluster. */

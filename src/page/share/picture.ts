@@ -8,7 +8,7 @@ import { createApp, nextTick } from 'vue';
 import { parse, stringify } from 'yaml';
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
-import { COLORS } from '../../report/colors.js';
+import { COLORS } from '../../report/figures/colors.js';
 import { sentences } from '../../words/list.js';
 import { secondsAt } from '../charts/time.js';
 import StagePicture from '../cluster/stage-picture.vue';

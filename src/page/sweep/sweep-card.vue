@@ -6,7 +6,7 @@ import { sweepAnswer } from '../../explain/sweep/sweep-answer.js';
 import { comparisonsOf } from '../../explain/sweep/sweep-comparison.js';
 import { sweepFigure, sweepRatioFigure } from '../../explain/sweep/sweep-report.js';
 import { isAboutSame, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
-import { figureSvg } from '../../report/figure.js';
+import { figureSvg } from '../../report/figures/figure.js';
 import { unbroken } from '../../words/number.js';
 import YamlError from '../editor/yaml-error.vue';
 import { session } from '../session.js';

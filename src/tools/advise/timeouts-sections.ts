@@ -7,7 +7,7 @@
  */
 
 import type { ReportSection } from '../../explain/report/section.js';
-import type { RankFigureSpec } from '../../report/rank-figure.js';
+import type { RankFigureSpec } from '../../report/figures/rank-figure.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { millisecondsText } from '../../words/duration.js';
 import { eitherOf, sentences } from '../../words/list.js';

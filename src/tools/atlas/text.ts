@@ -9,7 +9,7 @@
 import { manifestJson } from '../../cli/manifest.js';
 import { groupBy } from '../../engine/index.js';
 import { csvOf } from '../../report/csv.js';
-import { figureSvg } from '../../report/figure.js';
+import { figureSvg } from '../../report/figures/figure.js';
 import { type Colors, colors, renderTable } from '../../report/table.js';
 import type { BarFigureSpec, FigureSpec } from '../../run/result.js';
 import { mean } from '../../run/statistics/statistics.js';

@@ -7,8 +7,8 @@
  */
 
 import { violationLines } from '../../checking/violation-lines.js';
-import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/colors.js';
-import { escapeXml, textWidth, wrapText } from '../../report/figure-frame.js';
+import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/figures/colors.js';
+import { escapeXml, textWidth, wrapText } from '../../report/figures/figure-frame.js';
 import { overviewOf, withoutIdleStretches } from '../../search/diagram-folding.js';
 import type { DiagramRow, LifelineState } from '../../search/diagram-rows.js';
 import type { ReplayedRun } from './index.js';

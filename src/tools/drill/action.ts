@@ -21,7 +21,7 @@ import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
 import { sectionsText } from '../../explain/report/section-text.js';
 import { firstReplications } from '../../host/jobs/study.js';
-import { figureSvg, paperSvg } from '../../report/figure.js';
+import { figureSvg, paperSvg } from '../../report/figures/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import type { drillCommand } from './command.js';

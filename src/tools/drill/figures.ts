@@ -8,8 +8,8 @@
 import { sum } from 'd3-array';
 import type { Counts } from '../../analysis/drills/index.js';
 import type { DrillOutput, DrillRow } from '../../host/jobs/study.js';
-import type { BandFigureSpec } from '../../report/band-figure.js';
-import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
+import type { BandFigureSpec } from '../../report/figures/band-figure.js';
+import type { RankFigureSpec, RankPanel } from '../../report/figures/rank-figure.js';
 import {
   type DrillSummary,
   isMedianLowerBound,

@@ -19,7 +19,7 @@ import { prepareSweep, sweepManifest, sweptScenario } from '../../cli/whole-swee
 import { sectionsMarkdown, sectionsText } from '../../explain/report/section-text.js';
 import { differenceCsv } from '../../explain/sweep/difference-text.js';
 import { runSweep } from '../../host/jobs/sweep.js';
-import { figureSvg } from '../../report/figure.js';
+import { figureSvg } from '../../report/figures/figure.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { valueCommand } from './command-value.js';
 import { comparePolicies } from './value.js';

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { STATES } from '../../model/forecast/features.js';
-import { COLORS } from '../../report/colors.js';
-import { CARD, INK, px, SOFT, svgDocument, textAt } from '../../report/figure-frame.js';
+import { COLORS } from '../../report/figures/colors.js';
+import { CARD, INK, px, SOFT, svgDocument, textAt } from '../../report/figures/figure-frame.js';
 import type { Evaluation } from './evaluation.js';
 
 const CELL = { width: 104, height: 66 } as const;

@@ -6,7 +6,7 @@
 import { manifestJson } from '../../cli/manifest.js';
 import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { cellColumns, csvOf } from '../../report/csv.js';
-import { figureSvg } from '../../report/figure.js';
+import { figureSvg } from '../../report/figures/figure.js';
 import { toJson } from '../../report/json.js';
 import type { ReproduceRow, SuiteResult } from '../../run/result.js';
 

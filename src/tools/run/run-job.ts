@@ -6,8 +6,8 @@
 import type { RecordedRun } from '../../explain/report/content.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import type { SimulationJob } from '../../host/jobs/simulate.js';
+import type { RunFigureSpec } from '../../report/figures/run-figure.js';
 import type { RequestRecord } from '../../report/request-table.js';
-import type { RunFigureSpec } from '../../report/run-figure.js';
 import type { ScrapedMetrics } from '../../run/index.js';
 import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
 import type { RunResult } from '../../run/result.js';

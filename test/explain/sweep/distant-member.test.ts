@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { focusOf } from '../../../src/explain/sweep/sweep-focus.js';
 import { sweepReport } from '../../../src/explain/sweep/sweep-report.js';
-import { valueAxis } from '../../../src/report/axis.js';
+import { valueAxis } from '../../../src/report/figures/axis.js';
 import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
 
 const LEADER = 'cluster.leader';

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { type FigureLayout, resolveLayout } from '../../../src/explain/sweep/figure-layout.js';
 import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
 import { BREAKDOWN_TITLES } from '../../../src/explain/why/breakdown.js';
-import type { CategoryFigureSpec } from '../../../src/report/bar-figure.js';
-import { cdfFigure } from '../../../src/report/cdf.js';
-import { figureSvg, paperSvg } from '../../../src/report/figure.js';
-import type { StackFigureSpec } from '../../../src/report/stack-figure.js';
+import type { CategoryFigureSpec } from '../../../src/report/figures/bar-figure.js';
+import { cdfFigure } from '../../../src/report/figures/cdf.js';
+import { figureSvg, paperSvg } from '../../../src/report/figures/figure.js';
+import type { StackFigureSpec } from '../../../src/report/figures/stack-figure.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
 const BOTH = ['round-robin', 'pick-leader'];

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { FigureLayout } from '../../../src/explain/sweep/figure-layout.js';
 import { sweepFigure, sweepRatioFigure } from '../../../src/explain/sweep/sweep-report.js';
-import { figureSvg, paperSvg } from '../../../src/report/figure.js';
-import type { HeatMapSpec } from '../../../src/report/heat-map.js';
-import type { PanelFigureSpec } from '../../../src/report/line-figure.js';
+import { figureSvg, paperSvg } from '../../../src/report/figures/figure.js';
+import type { HeatMapSpec } from '../../../src/report/figures/heat-map.js';
+import type { PanelFigureSpec } from '../../../src/report/figures/line-figure.js';
 import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
 
 const MEMBERS = 'cluster.members';

@@ -3,7 +3,7 @@ import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
 import { sweepFigure, sweepRatioFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.js';
 import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
 import { choicesWith } from '../../../src/host/plug-ins/index.js';
-import { paperSvg } from '../../../src/report/figure.js';
+import { paperSvg } from '../../../src/report/figures/figure.js';
 import { colors } from '../../../src/report/table.js';
 import { printedSweep } from '../../../src/tools/sweep/printed.js';
 import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';

@@ -6,7 +6,7 @@ import { comparisonTable } from '../../../src/explain/sweep/comparison-table.js'
 import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
 import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.js';
 import { sweepFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.js';
-import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';
+import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figures/figure.js';
 import { colors } from '../../../src/report/table.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 

@@ -5,7 +5,7 @@
  * A *look* tells one series from the others: by its colour, and for a print in grey by its marker, dashes or hatching.
  */
 
-import type { Leaders } from '../run/measuring/leaderships.js';
+import type { Leaders } from '../../run/measuring/leaderships.js';
 import type { LegendKey, Plot } from './chart.js';
 import { CARD, INK, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
 import { hatchOf, type Sheet } from './plot-frame.js';

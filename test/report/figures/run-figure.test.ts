@@ -5,16 +5,16 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { runSection } from '../../src/explain/report/run-section.js';
-import { verdictOf } from '../../src/explain/verdict/verdict.js';
-import { workloads } from '../../src/model/workload/index.js';
-import { figureSvg } from '../../src/report/figure.js';
-import { countText, countWord } from '../../src/words/number.js';
-import { contentOf, emptyFolder, invoke } from '../cli/invoke.js';
-import { recorded } from '../page/recorded.js';
+import { runSection } from '../../../src/explain/report/run-section.js';
+import { verdictOf } from '../../../src/explain/verdict/verdict.js';
+import { workloads } from '../../../src/model/workload/index.js';
+import { figureSvg } from '../../../src/report/figures/figure.js';
+import { countText, countWord } from '../../../src/words/number.js';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
+import { recorded } from '../../page/recorded.js';
 
 const TRACE = fileURLToPath(
-  new URL('../../measurements/kubernetes-1.20-start/init-trace-0ms-round-robin.jsonl.gz', import.meta.url),
+  new URL('../../../measurements/kubernetes-1.20-start/init-trace-0ms-round-robin.jsonl.gz', import.meta.url),
 );
 
 /** By kind of workload: options with which it is still busy at the time of the crash. */

@@ -9,10 +9,10 @@
 
 import { greatest, sum } from 'd3-array';
 import { line } from 'd3-shape';
-import { type Leadership, leadersOver } from '../run/measuring/leaderships.js';
-import { isStreamLatency, type Outcomes, pointsOf } from '../run/measuring/outcomes.js';
-import type { RunResult } from '../run/result.js';
-import { countText } from '../words/number.js';
+import { type Leadership, leadersOver } from '../../run/measuring/leaderships.js';
+import { isStreamLatency, type Outcomes, pointsOf } from '../../run/measuring/outcomes.js';
+import type { RunResult } from '../../run/result.js';
+import { countText } from '../../words/number.js';
 import { spanAxis, spansWideRange, valueAxis } from './axis.js';
 import type { Chart, LegendKey, Panel, Plot } from './chart.js';
 import { colorOfMember } from './colors.js';

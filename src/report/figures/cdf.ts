@@ -6,12 +6,12 @@
  */
 
 import { extent, max, sum } from 'd3-array';
-import { type Histogram, pooled } from '../run/measuring/latency-counts.js';
-import type { FigureSeries } from '../run/result.js';
-import { sentences } from '../words/list.js';
+import { type Histogram, pooled } from '../../run/measuring/latency-counts.js';
+import type { FigureSeries } from '../../run/result.js';
+import { sentences } from '../../words/list.js';
+import { numberText } from '../numbers.js';
 import { suitsLogScale } from './axis.js';
 import type { PanelFigureSpec } from './line-figure.js';
-import { numberText } from './numbers.js';
 
 export interface CdfPanel {
   readonly title: string;

@@ -2,8 +2,8 @@
  * The SVG primitives of all figures: text, lines, and a document with a light and a dark theme. SVG is built as text, without a
  * DOM.
  */
-import { unbreakablePieces } from '../words/lines.js';
-import { cleanText } from './clean-text.js';
+import { unbreakablePieces } from '../../words/lines.js';
+import { cleanText } from '../clean-text.js';
 import { COLORS } from './colors.js';
 
 const FONT = 'Inter, "Segoe UI", Helvetica, Arial, "DejaVu Sans", sans-serif';

@@ -11,11 +11,12 @@
 
 import { cross, max, sum } from 'd3-array';
 import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
-import { groupBy } from '../engine/index.js';
-import type { Leaders } from '../run/measuring/leaderships.js';
-import type { ShadedFault } from '../run/measuring/outcomes.js';
-import type { FigureSeries, FigureSpec } from '../run/result.js';
-import { sentences } from '../words/list.js';
+import { groupBy } from '../../engine/index.js';
+import type { Leaders } from '../../run/measuring/leaderships.js';
+import type { ShadedFault } from '../../run/measuring/outcomes.js';
+import type { FigureSeries, FigureSpec } from '../../run/result.js';
+import { sentences } from '../../words/list.js';
+import { boundText, significantDigitsText } from '../numbers.js';
 import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.js';
 import type { Chart, LegendKey, Panel, Plot } from './chart.js';
 import { type FaultNaming, faultNaming, faultShades } from './fault-marks.js';
@@ -33,7 +34,6 @@ import {
   type SeriesLook,
   strokeAt,
 } from './marks.js';
-import { boundText, significantDigitsText } from './numbers.js';
 import type { Sheet } from './plot-frame.js';
 import { counterpart, looksByName, sourceOf } from './series-names.js';
 import { cutEnds, whisker } from './whisker.js';

@@ -11,8 +11,9 @@
  */
 
 import { max } from 'd3-array';
-import type { BarFigureSpec } from '../run/result.js';
-import { sentences } from '../words/list.js';
+import type { BarFigureSpec } from '../../run/result.js';
+import { sentences } from '../../words/list.js';
+import { boundText, decimalsFor, significantDigitsText } from '../numbers.js';
 import {
   type Axis,
   columnAxis,
@@ -39,7 +40,6 @@ import {
   runDotAt,
   type SeriesLook,
 } from './marks.js';
-import { boundText, decimalsFor, significantDigitsText } from './numbers.js';
 import type { Sheet } from './plot-frame.js';
 import { looksByName } from './series-names.js';
 import { whisker } from './whisker.js';

@@ -5,7 +5,7 @@
  */
 
 import { max } from 'd3-array';
-import type { BarFigureSpec, FigureSpec } from '../run/result.js';
+import type { BarFigureSpec, FigureSpec } from '../../run/result.js';
 import type { Axis } from './axis.js';
 import { type BandFigureSpec, bandChart } from './band-figure.js';
 import { barChart, type CategoryFigureSpec, fromBarSpec } from './bar-figure.js';

@@ -7,8 +7,8 @@
  * measurement that may have shaped the model) or `analytic` (a formula or another simulator).
  */
 
-import type { ReproduceRow, Role } from '../run/result.js';
-import { agreementByRole, percentText } from './accuracy.js';
+import type { ReproduceRow, Role } from '../../run/result.js';
+import { agreementByRole, percentText } from '../accuracy.js';
 import type { Axis } from './axis.js';
 import { drawChart, type Panel, type Plot } from './chart.js';
 import { COLORS } from './colors.js';

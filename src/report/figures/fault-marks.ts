@@ -6,8 +6,8 @@
  * key in the legend explains. With more than twelve steps, neighbours share a label instead, which counts those that it cannot name.
  */
 
-import { groupBy } from '../engine/index.js';
-import type { ShadedFault } from '../run/measuring/outcomes.js';
+import { groupBy } from '../../engine/index.js';
+import type { ShadedFault } from '../../run/measuring/outcomes.js';
 import type { LegendKey, Plot } from './chart.js';
 import { lineAt, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
 import { type Box, rectangleAt } from './marks.js';

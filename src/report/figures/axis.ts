@@ -9,7 +9,7 @@
 
 import { extent, max, pairs, range } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
-import { log } from '../engine/index.js';
+import { log } from '../../engine/index.js';
 import { textWidth, wrapText } from './figure-frame.js';
 import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
 import { clampTo, type Ends, furthestShown } from './whisker.js';
