@@ -15,7 +15,7 @@ import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import { judgeValues, REPLICATIONS, ruleOf } from '../dist/analysis/verify/agreement.js';
 import { simulatedValues } from '../dist/analysis/verify/simulated.js';
-import { writeWhole } from '../dist/cli/whole-file.js';
+import { writeWhole } from '../dist/cli/output/whole-file.js';
 import { changed } from '../dist/scenario/change.js';
 import { inspectMachine } from '../dist/tools/verify/machine.js';
 import { planOf } from '../dist/tools/verify/plan.js';

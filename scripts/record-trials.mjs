@@ -15,7 +15,7 @@ import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../dist/a
 import { isOfStream, seenOf, valuesOf } from '../dist/analysis/verify/observed.js';
 import { runAndObserve, simulatedBaseline, withoutFaults } from '../dist/analysis/verify/simulated.js';
 import { isStep, judgeSteps } from '../dist/analysis/verify/steps.js';
-import { writeWhole } from '../dist/cli/whole-file.js';
+import { writeWhole } from '../dist/cli/output/whole-file.js';
 import { baselineOf } from '../dist/run/impact/baseline.js';
 import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
 import { judgeTrial } from '../dist/tools/verify/comparison.js';

@@ -13,7 +13,7 @@ import { judgeValues, REPLICATIONS, rangeOf, ruleOf, valuesIn } from '../dist/an
 import { NO_ALLOWANCE, overheadMsOf, slowedCallers } from '../dist/analysis/verify/allowance.js';
 import { unitOf } from '../dist/analysis/verify/observed.js';
 import { simulatedValues } from '../dist/analysis/verify/simulated.js';
-import { writeWhole } from '../dist/cli/whole-file.js';
+import { writeWhole } from '../dist/cli/output/whole-file.js';
 import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
 import { RAW_MEASUREMENTS } from '../dist/tools/reproduce/measurements.js';
 import { recordPerLine } from './record-per-line.mjs';

@@ -4,7 +4,7 @@ import { setV8Flags } from './cli/v8-flags.js';
 
 setV8Flags();
 
-// Stream errors must not crash the process. cli/output.ts handles failed writes to stdout, and those to stderr are ignored.
+// Stream errors must not crash the process. cli/output/output.ts handles failed writes to stdout, and those to stderr are ignored.
 process.stdout.on('error', () => {});
 process.stderr.on('error', () => {});
 

@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { counted, countText } from '../words/number.js';
-import { printStderr } from './output.js';
+import { printStderr } from './output/output.js';
 
 /** Lets a command use the results of earlier runs, unless it gets `--no-cache`, and say at its end how many it found. */
 export function cached<Of extends CommandUnknownOpts>(command: Of): Of {

@@ -1,7 +1,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { linesOf } from '../words/lines.js';
 import { UsageError } from './failure.js';
-import { layoutColumns, wrapped } from './output.js';
+import { layoutColumns, wrapped } from './output/output.js';
 import type { Session } from './session.js';
 
 /** Thrown by commander after it has printed help or an error. */

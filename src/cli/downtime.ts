@@ -17,7 +17,7 @@ import { significantDigitsText } from '../report/numbers.js';
 import { spanText } from '../words/duration.js';
 import { listed } from '../words/list.js';
 import { UsageError } from './failure.js';
-import { printStderr } from './output.js';
+import { printStderr } from './output/output.js';
 import type { ValidScenario } from './scenario-file.js';
 
 /** The drill (a run with a standard failure injected) that measures the failover after each kind of failure. */

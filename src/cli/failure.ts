@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
 import { formatScenarioError, InvalidScenario } from '../scenario/error.js';
-import { printStderr, styleOf } from './output.js';
+import { printStderr, styleOf } from './output/output.js';
 import { PACKAGE_ROOT } from './package-info.js';
 
 export const EXIT = { fine: 0, checkFailed: 1, badInput: 2, ourBug: 3, interrupted: 130 } as const;
@@ -52,7 +52,7 @@ interface Explanation {
   readonly exitCode: number;
 }
 
-/** Explains an error. If it comes from one of several runs, the text ends with the command that repeats that run (failed-run.ts). */
+/** Explains an error. If it comes from one of several runs, the text ends with the command that repeats that run (assertions/failed-run.ts). */
 export function explain(error: unknown): Explanation {
   const { text, exitCode } = explainCause(error);
   const { repetition } = Object(error);

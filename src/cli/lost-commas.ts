@@ -6,7 +6,7 @@
  */
 
 import { withoutUnitGap } from '../engine/options/unit-names.js';
-import { printStderr } from './output.js';
+import { printStderr } from './output/output.js';
 
 /** The flags whose value may be a comma-separated list, each with an example. */
 const LIST_EXAMPLES: ReadonlyMap<string, string> = new Map([

@@ -1,5 +1,5 @@
 import { cleanText } from '../report/clean-text.js';
-import { printStderr } from './output.js';
+import { printStderr } from './output/output.js';
 
 /** A progress bar on stderr, if that is a terminal. */
 export interface ProgressBar {

@@ -22,7 +22,7 @@ export type Colors = ReturnType<typeof createColors> & {
   script(text: string): string;
 };
 
-/** A style with the standard width, as for a file. For printed text, use `styleOf` in cli/output.ts. */
+/** A style with the standard width, as for a file. For printed text, use `styleOf` in cli/output/output.ts. */
 export function colors(enabled: boolean): Colors {
   return { ...createColors(enabled), columns: COLUMNS, script: (text) => text };
 }

@@ -1,4 +1,4 @@
-/** The standard width of text, which files always have. Printed text may be narrower: see cli/output.ts. */
+/** The standard width of text, which files always have. Printed text may be narrower: see cli/output/output.ts. */
 export const COLUMNS = 100;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with one

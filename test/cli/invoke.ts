@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
-import { INVENTORY } from '../../src/cli/out-folder/inventory.js';
+import { INVENTORY } from '../../src/cli/output/out-folder/inventory.js';
 import { etcdsim } from '../../src/commands.js';
 import { type ChildProcessByStdio, spawn } from '../processes.js';
 

@@ -3,7 +3,7 @@
  * The checks that the manual and examples/ show to users must pass on correct code, and fail on a bug.
  *
  * Other tests cover the variants that break on purpose (tools/check/variants.test.ts), the passing pipelines for CI
- * (cli/assertions.test.ts), and the commands of the recipes (recipes.test.ts).
+ * (cli/assertions/assertions.test.ts), and the commands of the recipes (recipes.test.ts).
  */
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';

@@ -9,14 +9,14 @@
 
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
+import { closeInvariants } from '../../cli/assertions/open-checks.js';
 import type { OptionsOf } from '../../cli/command.js';
-import { manifestJson } from '../../cli/manifest.js';
-import { closeInvariants } from '../../cli/open-checks.js';
 import { settingsOf } from '../../cli/options.js';
-import { printStderr } from '../../cli/output.js';
+import { manifestJson } from '../../cli/output/manifest.js';
+import { printStderr } from '../../cli/output/output.js';
+import { filesFor } from '../../cli/output/report-file.js';
+import { Destination } from '../../cli/output/results.js';
 import { version } from '../../cli/package-info.js';
-import { filesFor } from '../../cli/report-file.js';
-import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';

@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { newCommand } from '../../cli/command.js';
 import { checkFormatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 import { GOALS } from './advice.js';
 
 /** `etcdsim advise SCENARIO`: what a cluster should set, and what it gains. */

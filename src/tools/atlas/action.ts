@@ -8,10 +8,10 @@
 
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { printStderr } from '../../cli/output.js';
+import { printStderr } from '../../cli/output/output.js';
+import { Destination } from '../../cli/output/results.js';
 import { version } from '../../cli/package-info.js';
 import { startProgress } from '../../cli/progress.js';
-import { Destination } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { type AtlasRow, atlasCells, rowOf } from './atlas.js';
 import { type atlasCommand, SEED } from './command.js';

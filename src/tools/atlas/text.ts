@@ -6,7 +6,7 @@
  * member is *able* to lead if it exchanges messages with a majority. A run has *settled* if it ends with a stable leader.
  */
 
-import { manifestJson } from '../../cli/manifest.js';
+import { manifestJson } from '../../cli/output/manifest.js';
 import { groupBy } from '../../engine/index.js';
 import { csvOf } from '../../report/csv.js';
 import { figureSvg } from '../../report/figures/figure.js';

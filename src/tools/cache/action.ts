@@ -3,8 +3,8 @@
  */
 
 import type { OptionsOf } from '../../cli/command.js';
-import { printStderr } from '../../cli/output.js';
-import { printResults } from '../../cli/results.js';
+import { printStderr } from '../../cli/output/output.js';
+import { printResults } from '../../cli/output/results.js';
 import type { Session } from '../../cli/session.js';
 import { openCache } from '../../host/cache/cache.js';
 import { clear, usageOf } from '../../host/cache/store.js';

@@ -17,7 +17,7 @@ import {
   violationText,
 } from '../../checking/index.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { layoutColumns, print, printStderr, printText } from '../../cli/output.js';
+import { layoutColumns, print, printStderr, printText } from '../../cli/output/output.js';
 import type { Session } from '../../cli/session.js';
 import { readTextFile } from '../../host/files/text-file.js';
 import { toJson } from '../../report/json.js';

@@ -8,7 +8,7 @@
 
 import { type Mutant, mutants } from '../../checking/mutants/index.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, printStderr, printText, styleOf } from '../../cli/output.js';
+import { print, printStderr, printText, styleOf } from '../../cli/output/output.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { nearest } from '../../engine/index.js';
 import { toJson } from '../../report/json.js';

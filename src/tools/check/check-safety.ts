@@ -9,7 +9,7 @@
 import { count, flag, isObject, list, text } from '../../checking/history/shape.js';
 import { type Invariant, ViolationError, violationText } from '../../checking/index.js';
 import { isCheckedAt, RECOVERS_IN_TIME } from '../../checking/properties.js';
-import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library-arguments.js';
+import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library/library-arguments.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
 import { description, PlugInUse, recognise } from '../../host/plug-ins/index.js';

@@ -1,7 +1,7 @@
 /* Stores and prints a *counterexample*: the shrunk steps with which `etcdsim check` has violated a property. */
 
-import { replaceResults } from '../../cli/out-folder/replace-results.js';
-import { printStderr } from '../../cli/output.js';
+import { replaceResults } from '../../cli/output/out-folder/replace-results.js';
+import { printStderr } from '../../cli/output/output.js';
 import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
 import { counterexampleLines } from '../../search/counterexample.js';
 import { shellWord } from '../../words/shell.js';

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { builtInProperties } from '../../checking/properties.js';
 import { UsageError } from '../../cli/failure.js';
-import { printStderr } from '../../cli/output.js';
+import { printStderr } from '../../cli/output/output.js';
 import { loadPlugInsOfKind } from '../../cli/scenario-plug-ins.js';
 import { describePlugIns } from '../../host/jobs/describe.js';
 import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';

@@ -7,7 +7,7 @@
 
 import { isObject } from '../../checking/history/shape.js';
 import type { CheckLevel } from '../../checking/index.js';
-import { warnOnce } from '../../cli/library-arguments.js';
+import { warnOnce } from '../../cli/library/library-arguments.js';
 import { nearest } from '../../engine/index.js';
 import { describe } from '../../host/plug-ins/arguments.js';
 import { balancers } from '../../model/client/balancers/index.js';

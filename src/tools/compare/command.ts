@@ -24,7 +24,7 @@ import {
   whereOption,
   workloadOption,
 } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 
 /** The metrics that are compared by default. */
 export const METRICS = [

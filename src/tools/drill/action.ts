@@ -7,15 +7,21 @@
  */
 
 import { drills, drillsNamed, prepareForDrills } from '../../analysis/drills/index.js';
-import { assertionsOf, checkAssertions, checkJunit, conclude, withAssertions } from '../../cli/assertions.js';
+import {
+  assertionsOf,
+  checkAssertions,
+  checkJunit,
+  conclude,
+  withAssertions,
+} from '../../cli/assertions/assertions.js';
+import { addDrillRepetition, drillScope, runsToJudge } from '../../cli/assertions/drill-assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { checkRates, withDowntime } from '../../cli/downtime.js';
-import { addDrillRepetition, drillScope, runsToJudge } from '../../cli/drill-assertions.js';
-import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
+import { manifestJson } from '../../cli/output/manifest.js';
+import { filesFor } from '../../cli/output/report-file.js';
+import { Destination } from '../../cli/output/results.js';
 import { version } from '../../cli/package-info.js';
-import { filesFor } from '../../cli/report-file.js';
-import { Destination } from '../../cli/results.js';
 import { jobOf, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';

@@ -12,7 +12,7 @@ import {
   setOption,
   variantOption,
 } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 
 /** Default number of runs per failure. */
 const REPLICATIONS = 5;

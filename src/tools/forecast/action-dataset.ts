@@ -8,10 +8,10 @@
 
 import type { OptionsOf } from '../../cli/command.js';
 import { endAtOnce } from '../../cli/failure.js';
-import { manifestJson } from '../../cli/manifest.js';
-import { print, printText } from '../../cli/output.js';
+import { manifestJson } from '../../cli/output/manifest.js';
+import { print, printText } from '../../cli/output/output.js';
+import { OutFolder } from '../../cli/output/results.js';
 import { version } from '../../cli/package-info.js';
-import { OutFolder } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
 import { countedInDigits } from '../../words/number.js';

@@ -8,11 +8,11 @@
 import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
-import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
+import { manifestJson } from '../../cli/output/manifest.js';
+import { filesFor, ReportFile } from '../../cli/output/report-file.js';
+import { OutFolder, printResults } from '../../cli/output/results.js';
 import { withProgress } from '../../cli/progress.js';
-import { filesFor, ReportFile } from '../../cli/report-file.js';
-import { OutFolder, printResults } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { prepareSweep, sweepManifest, sweptScenario } from '../../cli/whole-sweep.js';

@@ -1,7 +1,7 @@
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 
 /**
  * `etcdsim forecast value`: measures what clients gain from *forecasting*: detecting a degraded leader, and moving the

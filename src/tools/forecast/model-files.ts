@@ -1,12 +1,12 @@
 /*
- * The files that `forecast train` writes, and how each is recognised when the command is repeated (see cli/single-file.ts).
+ * The files that `forecast train` writes, and how each is recognised when the command is repeated (see cli/output/single-file.ts).
  *
  * A model's *card* is the Markdown file beside it that describes it. Users add notes to a card, and tune the thresholds in a
  * model. The card holds the checksums of both files, since the formats of models have no comments.
  */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { checksum, type FileKind, matchesChecksum, withChecksum } from '../../cli/single-file.js';
+import { checksum, type FileKind, matchesChecksum, withChecksum } from '../../cli/output/single-file.js';
 import { COUNTERS } from '../../model/forecast/features.js';
 
 export const cardPathOf = (modelPath: string): string => modelPath.replace(/\.json$/, '.md');

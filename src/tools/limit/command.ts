@@ -11,7 +11,7 @@ import {
   setOption,
   variantOption,
 } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 
 /** The default number of runs per value of the setting, unless the scenario asks for more than one. */
 export const REPLICATIONS = 3;

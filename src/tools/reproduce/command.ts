@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { formatOption, jobsOption, outOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 
 /** `etcdsim reproduce [SUITE...]`: compares measurements of real clusters with the simulation. */
 export const reproduceCommand = () =>

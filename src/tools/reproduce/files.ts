@@ -3,7 +3,7 @@
  * cluster with the simulated value.
  */
 
-import { manifestJson } from '../../cli/manifest.js';
+import { manifestJson } from '../../cli/output/manifest.js';
 import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { cellColumns, csvOf } from '../../report/csv.js';
 import { figureSvg } from '../../report/figures/figure.js';

@@ -3,8 +3,8 @@
  */
 import { mutants } from '../../checking/mutants/index.js';
 import type { OptionsOf } from '../../cli/command.js';
-import { printStderr } from '../../cli/output.js';
-import { printResults } from '../../cli/results.js';
+import { printStderr } from '../../cli/output/output.js';
+import { printResults } from '../../cli/output/results.js';
 import { loadScenario, readScenario, shippedScenarios } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 import { describeOptions, type OptionDeclaration, type OptionDescription } from '../../engine/index.js';

@@ -8,7 +8,7 @@
 
 import { newCommand } from '../../cli/command.js';
 import { EXIT, explain } from '../../cli/failure.js';
-import { printStderr } from '../../cli/output.js';
+import { printStderr } from '../../cli/output/output.js';
 import type { Session } from '../../cli/session.js';
 
 /** `etcdsim lint FILE...`: reports all errors in scenario files without running them. */

@@ -1,5 +1,5 @@
 import { newCommand } from '../../cli/command.js';
-import { print } from '../../cli/output.js';
+import { print } from '../../cli/output/output.js';
 
 /** `etcdsim schema`: prints the JSON Schema with which editors complete and check scenario files. */
 export const schemaCommand = () =>

@@ -2,7 +2,7 @@ import { newCommand } from '../../cli/command.js';
 import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import { formatOption, outOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 import {
   baselineOption,
   cdfOption,

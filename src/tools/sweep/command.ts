@@ -20,7 +20,7 @@ import {
   whereOption,
   workloadOption,
 } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 import {
   baselineOption,
   cdfOption,

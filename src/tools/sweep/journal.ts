@@ -7,8 +7,8 @@
 
 import { type FileHandle, open as openFile } from 'node:fs/promises';
 import type { CellResult } from '../../analysis/judging/cell.js';
-import { withFormat } from '../../cli/manifest.js';
-import { withPathInError, writeWhole } from '../../cli/whole-file.js';
+import { withFormat } from '../../cli/output/manifest.js';
+import { withPathInError, writeWhole } from '../../cli/output/whole-file.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 

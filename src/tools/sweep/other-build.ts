@@ -5,7 +5,7 @@
  * A sweep's *identity* is everything that determines its results, including the build (identity.ts).
  */
 
-import type { JudgedScenario } from '../../cli/assertions.js';
+import type { JudgedScenario } from '../../cli/assertions/assertions.js';
 import { version } from '../../cli/package-info.js';
 import { programFingerprint } from '../../host/files/fingerprints.js';
 import { buildText, type SweepIdentity } from './identity.js';

@@ -6,7 +6,7 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/repeat-command.js';
+import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/assertions/repeat-command.js';
 import { fingerprint } from '../../host/files/fingerprints.js';
 import type { Input } from '../../host/files/identity.js';
 import type { SweepIdentity } from './identity.js';
@@ -15,7 +15,7 @@ import { otherBuildOf } from './other-build.js';
 export async function storedRepetition(run: RunToRepeat, identity: SweepIdentity): Promise<Repetition> {
   const otherBuild = otherBuildOf(identity);
   if (otherBuild !== undefined) return { missing: `the run was made by another build: etcdsim ${otherBuild}` };
-  const { repetitionOf } = await import('../../cli/repeat-command.js');
+  const { repetitionOf } = await import('../../cli/assertions/repeat-command.js');
   return repetitionOf(run, await storedFiles(run, identity.origin!.inputs));
 }
 

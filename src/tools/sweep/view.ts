@@ -9,7 +9,7 @@ import { findBaseline } from '../../analysis/sweep/baseline.js';
 import { requireOtherFlag } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkLabels } from '../../cli/figure-labels.js';
-import { printStderr } from '../../cli/output.js';
+import { printStderr } from '../../cli/output/output.js';
 import type { ValidScenario } from '../../cli/scenario-file.js';
 import { isStacked } from '../../explain/sweep/breakdown-figure.js';
 import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/sweep/figure-layout.js';

@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { formatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/report-file.js';
+import { reportOption } from '../../cli/output/report-file.js';
 
 /** `etcdsim verify SCENARIO`: the same scenario on real etcd. */
 export const verifyCommand = () =>

@@ -4,7 +4,7 @@
  */
 
 import type { RecordedOperation } from '../../checking/history/index.js';
-import { manifestJson } from '../../cli/manifest.js';
+import { manifestJson } from '../../cli/output/manifest.js';
 import { version } from '../../cli/package-info.js';
 import { log } from '../../engine/index.js';
 import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';

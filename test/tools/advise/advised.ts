@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from 'vitest';
-import { wrapped } from '../../../src/cli/output.js';
+import { wrapped } from '../../../src/cli/output/output.js';
 import type { ReportSection } from '../../../src/explain/report/section.js';
 import { sectionsText } from '../../../src/explain/report/section-text.js';
 import { Study } from '../../../src/host/jobs/study.js';

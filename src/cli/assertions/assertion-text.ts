@@ -1,0 +1,159 @@
+/*
+ * Formats the outcomes of assertions, such as `put_latency_p99 < 100ms`, for the terminal and for JUnit.
+ *
+ * An assertion is checked on many runs, and may apply only to some *cells*: combinations of the values that a sweep varies. A
+ * *verdict* is the text that says what happened in a run, and why. A *finding* is the reason why one run fails an assertion.
+ */
+
+import type { Assertion, MeasuredValues } from '../../analysis/judging/assertions.js';
+import type { FailedRun } from '../../analysis/judging/judgement.js';
+import { TOO_THIN } from '../../analysis/judging/judgement.js';
+import { lossText, withNote } from '../../analysis/judging/lost-work.js';
+import type { SimulationJob } from '../../host/jobs/simulate.js';
+import type { JunitSuite } from '../../report/junit.js';
+import { NEVER_CATCHES_UP } from '../../run/measuring/bounds.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
+import { eitherOf } from '../../words/list.js';
+import { readableUnit } from '../../words/number.js';
+import { repetitionText } from './failed-run.js';
+import { type SkippedCheck, skippedText } from './open-checks.js';
+import type { Repetition } from './repeat-command.js';
+
+export interface NamedRun extends MeasuredValues {
+  /** Such as `client.balancer=pick-leader, replication 2` */
+  readonly name: string;
+  /** The job that reproduces the run. */
+  readonly job: SimulationJob;
+}
+
+/** The outcome of one assertion. */
+export type AssertionOutcome = CheckedOutcome | SkippedOutcome;
+
+interface SkippedOutcome {
+  readonly assertion: Assertion;
+  /** The reason. */
+  readonly skipped: string;
+  /** Set if runs that it applies to are missing. The command then fails, since those runs might fail the assertion. */
+  readonly lacksRuns?: true;
+}
+
+/** The outcome of an assertion that was not skipped. */
+export interface CheckedOutcome {
+  readonly assertion: Assertion;
+  readonly runs: number;
+  /** The worst first. */
+  readonly failed: readonly FailedRun<NamedRun>[];
+  /** The verdict on the worst run, one paragraph per line; empty if none has failed, or if the verdict is left out. */
+  readonly cause: string;
+  /** For a pass: the lost work that may have helped it (analysis/judging/lost-work.ts). Empty or missing if there is none. */
+  readonly lostWork?: string;
+  /** The command that repeats the worst run. */
+  readonly repetition?: Repetition | undefined;
+}
+
+/** The assertions of one scenario, and their outcomes. */
+export interface JudgedScenario {
+  readonly scenario: string;
+  readonly outcomes: readonly AssertionOutcome[];
+  /** Unfinished operations, and projected trouble such as a database that nears its quota. They change no exit code. */
+  readonly warnings: readonly string[];
+}
+
+/** Maximum number of failed runs, or of cells, to list. */
+const MAX_NAMED = 3;
+
+export function hasFailed(outcome: AssertionOutcome): boolean {
+  return 'failed' in outcome && outcome.failed.length > 0;
+}
+
+/** `Assertions: 1 failed | 2 passed (3)` */
+export function tallyText(outcomes: readonly AssertionOutcome[]): string {
+  const failed = outcomes.filter(hasFailed).length;
+  const skipped = outcomes.filter((outcome) => 'skipped' in outcome).length;
+  const counts = [`${failed} failed`, `${outcomes.length - failed - skipped} passed`];
+  if (skipped > 0) counts.push(`${skipped} skipped`);
+  return `Assertions: ${counts.join(' | ')} (${outcomes.length})`;
+}
+
+/** An assertion as it is written, and its cells unless all have it: `errors = 0, with design=near or design=far`. */
+function assertionName({ text, onlyIn }: Assertion): string {
+  if (onlyIn === undefined) return text;
+  const valueText = ([path, value]: [string, string]): string => `${path}=${value}`;
+  const cells = onlyIn.slice(0, MAX_NAMED).map((values) => Object.entries(values).map(valueText).join(' and '));
+  if (onlyIn.length > MAX_NAMED) cells.push(`${onlyIn.length - MAX_NAMED} more`);
+  return `${text}, with ${eitherOf(cells)}`;
+}
+
+/** `failed: errors = 0, in 2 of 5 runs`, then the worst runs, the verdict, and the command that repeats the worst run. */
+export function outcomeLines(outcome: AssertionOutcome, { hasVerdict = true } = {}): readonly string[] {
+  const { assertion } = outcome;
+  const name = assertionName(assertion);
+  if ('skipped' in outcome) return [skippedText({ name, reason: outcome.skipped })];
+  const { runs, failed, cause, repetition, lostWork = '' } = outcome;
+  if (failed.length === 0) {
+    const where = runs === 1 ? '' : `, in ${runs === 2 ? 'both' : `all ${runs}`} runs`;
+    return [withNote(`passed: ${name}${where}`, lostWork)];
+  }
+  const worstLines = failed.slice(0, MAX_NAMED).map((each) => findingText(assertion, each));
+  const omitted = failed.length - worstLines.length;
+  return [
+    `failed: ${name}${runs === 1 ? '' : `, in ${failed.length} of ${runs} runs`}`,
+    ...worstLines,
+    ...(omitted === 0 ? [] : [`and ${omitted} more`]),
+    ...(hasVerdict && cause !== '' ? [...(failed.length > 1 ? ['The worst run:'] : []), ...cause.split('\n')] : []),
+    ...(repetition === undefined ? [] : [repetitionText(repetition)]),
+  ];
+}
+
+/** `2.846 s in replication 31` */
+export function findingText({ metric, text }: Assertion, { run, finding }: FailedRun<NamedRun>): string {
+  if (finding.kind === 'not-measured') {
+    const hint = finding.instead === undefined ? '' : `; under Kubernetes, assert ${finding.instead}`;
+    return `in ${run.name}: ${finding.why}${hint}`;
+  }
+  if (finding.kind === 'lost-work') return `in ${run.name}: the latency is within its limit, but ${lossText(finding)}`;
+  if (finding.kind === 'not-checked') return `in ${run.name}: not checked, since ${finding.why}`;
+  const { value, unit, isLowerBound, isThin } = finding.found;
+  if (unit === 'ratio' && text.endsWith('%')) return `${amountText(100 * value, '%')} in ${run.name}`;
+  if (finding.found.hasOverloadedStream) return `over ${amountText(value, unit)} in ${run.name}: ${NEVER_CATCHES_UP}`;
+  // A value is also a lower bound if it has too few samples (`isThin`), or if the run ended before the measured duration did.
+  if (isLowerBound)
+    return `over ${amountText(value, unit)} in ${run.name}: ${isThin ? TOO_THIN : 'it was still going on when the run ended'}`;
+  if (finding.kind === 'value') return `${amountText(value, unit)} in ${run.name}`;
+
+  // The assertion fails only once the requests that were still unanswered at the end of the run are counted.
+  const { withUnanswered } = finding.found;
+  const found = `${amountText(withUnanswered, unit)} in ${run.name}`;
+  const unfinished = declarationOf(metric)?.unfinished;
+  if (unit === 'count')
+    return `${found}: ${value} ${metric} plus ${withUnanswered - value} ${unfinished ?? 'unanswered'}`;
+  return `${found}, including the time that ${unfinished ?? 'unanswered requests'} have waited so far (${amountText(value, unit)} without them)`;
+}
+
+function amountText(value: number, unit: string): string {
+  if (unit === 'count' && Number.isInteger(value)) return String(value);
+  const { unit: name, size } = readableUnit(unit, Math.abs(value));
+  return `${Number((value / size).toPrecision(4))}${unit === 'count' || unit === 'ratio' ? '' : ` ${name}`}`;
+}
+
+/** @param unjudged further checks, which the suite lists as skipped */
+export function junitSuiteOf(
+  { scenario, outcomes, warnings }: JudgedScenario,
+  unjudged: readonly SkippedCheck[],
+): JunitSuite {
+  const cases = outcomes.map((outcome) => {
+    const lines = outcomeLines(outcome);
+    return {
+      name: assertionName(outcome.assertion),
+      skipped: 'skipped' in outcome ? outcome.skipped : undefined,
+      // GitLab shows only the details, so they repeat the message.
+      failure: hasFailed(outcome) ? { message: lines[0]!, details: lines.join('\n') } : undefined,
+    };
+  });
+  for (const { name, reason } of unjudged) cases.push({ name, skipped: reason, failure: undefined });
+  // A test's name must not depend on the run, so the note on a pass goes into the output.
+  const notes = outcomes
+    .filter((outcome) => 'lostWork' in outcome && outcome.lostWork)
+    .flatMap((each) => outcomeLines(each));
+  return { name: scenario, cases, output: [...warnings.map((warning) => `warning: ${warning}`), ...notes].join('\n') };
+}
