@@ -3,7 +3,7 @@
  * with the run's metrics, so that a summary of many runs can point them out (explain/sweep/condition-notes.ts).
  */
 
-import { isObject } from '../checking/history/shape.js';
+import { isObject } from '../engine/shape.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import { kindsInRun, type MemberKinds } from '../scenario/member-kinds.js';
 

@@ -1,16 +1,17 @@
 /*
  * Reads and validates a history in etcdsim's JSON format: the etcd calls and watches that clients recorded.
  *
- * The constants below are validators (shape.ts), which return a list of problems. `count` accepts a non-negative integer, `words`
+ * The constants below are validators (engine/shape.ts), which return a list of problems. `count` accepts a non-negative integer, `words`
  * one of the given strings, and `oneOf` an object selected by its `kind`. A field whose name ends in `?` is optional.
  */
+
+import { count, flag, isObject, list, number, object, oneOf, type Shaped, text, words } from '../../engine/shape.js';
 import { jsonProblem } from '../../words/json-problem.js';
 import { HistoryError, type HistoryProblem } from './history-error.js';
 import { LeaseIds } from './lease-ids.js';
 import { completeOperation, completeWatch } from './optional-fields.js';
 import { type RecordedOperation, UNKNOWN } from './recorded-operation.js';
 import { requestShape } from './request-shape.js';
-import { count, flag, isObject, list, number, object, oneOf, type Shaped, text, words } from './shape.js';
 import type { RecordedWatch } from './watch-guarantees.js';
 
 /** The content of a JSON history. */

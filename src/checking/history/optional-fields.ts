@@ -4,8 +4,9 @@
  *
  * A list that is left out is empty. What is left out of a key is unknown, and is not judged.
  */
+
+import { isObject } from '../../engine/shape.js';
 import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
-import { isObject } from './shape.js';
 
 type Json = Record<string, unknown>;
 

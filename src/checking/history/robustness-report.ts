@@ -5,6 +5,8 @@
  * A report lacks Raft terms, and the leases and creation revisions of keys. It has every put and delete as a transaction, and a
  * long value as its hash. Source: etcd 3.7, tests/robustness/model and tests/robustness/report.
  */
+
+import { count, flag, list, number, object, type Shape, type Shaped, text, words } from '../../engine/shape.js';
 import {
   type Compare,
   type ErrorResponse,
@@ -24,7 +26,6 @@ import { HistoryError, type HistoryProblem } from './history-error.js';
 import { type OperationHistory, syntaxProblem } from './json-format.js';
 import { LeaseIds } from './lease-ids.js';
 import { type RecordedOperation, STATE_ERRORS, UNKNOWN } from './recorded-operation.js';
-import { count, flag, list, number, object, type Shape, type Shaped, text, words } from './shape.js';
 import type { RecordedEvent, RecordedWatch, WatchObservation } from './watch-guarantees.js';
 
 export interface ReportFile {
@@ -39,7 +40,7 @@ const TTL_SEC = 7200;
 /** A value of this many bytes or more is reported as its hash. */
 const HASHED_BYTES = 20;
 
-// Validators (shape.ts) for the report's Go structs. A field whose name ends in `?` is optional, and `words` is an enum.
+// Validators (engine/shape.ts) for the report's Go structs. A field whose name ends in `?` is optional, and `words` is an enum.
 const value = object({ 'Value?': text, 'Hash?': count });
 const VERSION_FIELDS = { 'Value?': value, 'ModRevision?': count, 'Version?': count };
 const keyVersion = object(VERSION_FIELDS);

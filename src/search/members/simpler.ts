@@ -6,8 +6,8 @@
  * edit, which need not be simpler: it changes the timing or the route of a step, so that another step may become needless.
  */
 
-import { isObject } from '../../checking/history/shape.js';
 import type { Stream } from '../../engine/index.js';
+import { isObject } from '../../engine/shape.js';
 import { callShape } from './call.js';
 import { adaptSteps, drawFault, type ScheduleConstraints } from './random-schedule.js';
 import {

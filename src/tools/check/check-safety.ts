@@ -6,12 +6,12 @@
  * A *variant* is a user's plug-in that changes Raft's or etcd's behaviour.
  */
 
-import { count, flag, isObject, list, text } from '../../checking/history/shape.js';
 import { type Invariant, ViolationError, violationText } from '../../checking/index.js';
 import { isCheckedAt, RECOVERS_IN_TIME } from '../../checking/properties.js';
 import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library/library-arguments.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
+import { count, flag, isObject, list, text } from '../../engine/shape.js';
 import { description, PlugInUse, recognise } from '../../host/plug-ins/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
 import { budgetOf } from '../../search/batches.js';

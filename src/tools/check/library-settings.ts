@@ -5,10 +5,10 @@
  * and not an error, since tests that passed it have always run. The search has two *levels*: complete etcd members, and Raft alone (the *core*).
  */
 
-import { isObject } from '../../checking/history/shape.js';
 import type { CheckLevel } from '../../checking/index.js';
 import { warnOnce } from '../../cli/library/library-arguments.js';
 import { nearest } from '../../engine/index.js';
+import { isObject } from '../../engine/shape.js';
 import { describe } from '../../host/plug-ins/arguments.js';
 import { balancers } from '../../model/client/balancers/index.js';
 import { coreSettingsShape } from '../../search/core/schedule.js';

@@ -9,10 +9,10 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { CellResult } from '../../analysis/judging/cell.js';
-import { list, object, text } from '../../checking/history/shape.js';
 import { UsageError } from '../../cli/failure.js';
 import { KEPT_FOLDER_PREFIX } from '../../cli/output/out-folder/replace-results.js';
 import type { Invocation } from '../../cli/scenario-file.js';
+import { list, object, text } from '../../engine/shape.js';
 import { shellWord } from '../../words/shell.js';
 import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
 import { JOURNAL, UNFINISHED } from './journal.js';

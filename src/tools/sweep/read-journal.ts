@@ -6,10 +6,10 @@
 
 import { createReadStream } from 'node:fs';
 import type { CellResult } from '../../analysis/judging/cell.js';
-import { count, fitting, isObject, list, object, text } from '../../checking/history/shape.js';
 import { UsageError } from '../../cli/failure.js';
 import { isNewerFormat } from '../../cli/output/manifest.js';
 import { fromFirstFormat } from '../../compat/journal.js';
+import { count, fitting, isObject, list, object, text } from '../../engine/shape.js';
 import { areStartConditions } from '../../run/start-conditions.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';

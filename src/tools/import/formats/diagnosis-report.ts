@@ -1,4 +1,4 @@
-import { fitting, isObject, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
+import { fitting, isObject, list, number, object, type Shaped, text } from '../../../engine/shape.js';
 import { readExposition } from '../exposition.js';
 import type { ParsedInput } from '../parsed-input.js';
 import { memberStatusOf, statusShape } from './endpoint-status.js';

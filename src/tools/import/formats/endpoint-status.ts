@@ -1,4 +1,4 @@
-import { flag, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
+import { flag, list, number, object, type Shaped, text } from '../../../engine/shape.js';
 import { withoutCredentials } from '../log/credentials.js';
 import { type ListedMember, type MemberStatus, unnamedMember } from '../parsed-input.js';
 import type { InputFormat } from './format.js';

@@ -1,7 +1,7 @@
 /* Reads the fdatasync latencies from the output of `fio`, and turns their percentiles into a histogram for the disk model. */
 
-import { isObject } from '../../../checking/history/shape.js';
 import type { HistogramBucket } from '../../../engine/index.js';
+import { isObject } from '../../../engine/shape.js';
 import type { DiskTest, ParsedInput } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 

@@ -1,4 +1,4 @@
-import { flag, list, object, type Shaped, text } from '../../../checking/history/shape.js';
+import { flag, list, object, type Shaped, text } from '../../../engine/shape.js';
 import { type ListedMember, listedAs } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';

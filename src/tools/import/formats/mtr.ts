@@ -1,9 +1,9 @@
 /* Reads reports of `mtr`. The last hop of each report gives the RTT and the packet loss to the target. */
 
-import { isObject } from '../../../checking/history/shape.js';
 import { UsageError } from '../../../cli/failure.js';
 import { isErrorValue, tablesIn } from '../../../cli/table.js';
 import { groupBy } from '../../../engine/index.js';
+import { isObject } from '../../../engine/shape.js';
 import type { Ping } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 import { timeUs } from './times.js';

@@ -1,4 +1,4 @@
-import { isObject } from '../../../checking/history/shape.js';
+import { isObject } from '../../../engine/shape.js';
 import { readSeries } from '../exposition.js';
 import type { Gap, ParsedInput } from '../parsed-input.js';
 import { type RecordedSeries, recordedIn } from '../recorded.js';

@@ -5,7 +5,7 @@
  * be damaged: an entry is *wrapped* if it was broken across several lines, and *cut* if a part of it is missing.
  */
 
-import { isObject } from '../../../checking/history/shape.js';
+import { isObject } from '../../../engine/shape.js';
 import { prefixOf, SYSLOG } from './prefixes.js';
 
 /** One entry of a log. */
