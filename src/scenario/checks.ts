@@ -1,6 +1,6 @@
 /* Runs all checks on a scenario's plain data. Each check adds its errors and warnings to one list of *problems*. */
 
-import { inCurrentForm } from '../compat/scenario.js';
+import { inCurrentForm } from '../migrations/scenario.js';
 import { checkEndpoints, checkKeepalive } from './check-client.js';
 import { checkCluster } from './check-cluster.js';
 import { type AssertionProblem, checkContext, type FileProblem } from './check-context.js';

@@ -13,7 +13,7 @@
  * Example: a file with `cluster: { members: 3 }` and `--set cluster.members=many` gives one error, whose place is that flag.
  */
 
-import { inCurrentForm } from '../compat/scenario.js';
+import { inCurrentForm } from '../migrations/scenario.js';
 import { choosesBalancer, foreignOption, withoutForeignOptions } from './balancer-options.js';
 import { withHiddenBuiltIns } from './built-ins.js';
 import { checkMemory } from './check-memory.js';
