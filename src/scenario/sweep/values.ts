@@ -35,77 +35,97 @@ interface Sampling {
 /** The value at a fraction 0..1 of the way along an axis. */
 type ValueAt = (fraction: number, samples: number) => string;
 
+type Values =
+  | { readonly listed: readonly AxisValue[] }
+  | { readonly valueAt: ValueAt }
+  | { readonly problem: string; readonly hint?: string | undefined };
+
+/** An axis with a list of values, a function to sample, or the reason why it has neither. */
+interface ExpandedAxis extends Pick<Axis, 'path' | 'place' | 'isLogarithmic'> {
+  readonly values: Values;
+}
+
+/** For each sample, the fraction 0..1 of the way along each sampled axis. */
+type Points = readonly (readonly number[])[];
+
+const HOW_TO_SAMPLE = 'write samples: 50 under sweep, or --samples 50; or try each value: [a, b]';
+const HOW_TO_CHOOSE = 'such as ,points=5; or draw samples from it: --samples 50, or samples: 50 under sweep';
+
 /** Expands ranges into their values, and draws Latin hypercube samples for `one-of` and for ranges without a step. */
 export function withValues(
   written: readonly WrittenAxis[],
   data: unknown,
   choices: Choices,
-  { samples, samplesPlace, seed }: Sampling,
+  sampling: Sampling,
 ): { readonly axes: readonly Axis[]; readonly errors: readonly ScenarioError[] } {
-  const errors: ScenarioError[] = [];
+  const expanded = written.map((axis) => expandAxis(axis, data, choices));
+  const sampledPaths = expanded.filter(({ values }) => 'valueAt' in values).map(({ path }) => path);
 
-  // 1. Turn each axis into a list of values, or into a function to sample.
-  const expanded = written.map((axis) => {
-    const { path, place, sourcePlace } = axis;
-    const values = valuesOf(axis.source, sourcePlace, isWholeAt(path, data, choices));
-    const complain = (message: string, hint = 'as in 0ms..60ms,step=15ms') =>
-      errors.push({ place: sourcePlace, path, message, hint });
-    if ('problem' in values) complain(values.problem, values.hint);
-    else if ('valueAt' in values && samples === undefined) {
-      if ('oneOf' in axis.source) complain('expected a number of samples with one-of', HOW_TO_SAMPLE);
-      else complain('expected a step or a number of points after the range', HOW_TO_CHOOSE);
-    }
-    const hasFactors = 'range' in axis.source && isLogarithmic(axis.source.range);
-    return { path, place, values, isLogarithmic: hasFactors };
-  });
+  const errors = written.flatMap((axis, i) => axisError(axis, expanded[i]!.values, sampling) ?? []);
+  if (sampling.samples !== undefined && sampledPaths.length === 0) errors.push(nothingToSample(sampling.samplesPlace));
 
-  // 2. Draw one point per sample, with one dimension per sampled axis.
-  const sampledAxes = expanded.filter(({ values }) => 'valueAt' in values);
-  if (samples !== undefined && sampledAxes.length === 0) {
-    const message = 'expected an axis to sample, found none';
-    const hint = 'write a range without a step, such as network.members.egress.delay: 0ms..60ms';
-    errors.push({ place: samplesPlace, path: samplesPlace.kind === 'flag' ? '' : 'sweep.samples', message, hint });
-  }
-  const stream = new Streams(seed).stream('sweep/samples');
-  const count = errors.length > 0 || sampledAxes.length === 0 ? 0 : samples!;
-  const points = count === 0 ? [] : latinHypercube({ points: count, dimensions: sampledAxes.length }, stream);
+  // After an error there are no points, so sampled axes are left out.
+  const points = errors.length > 0 ? [] : drawPoints(sampledPaths.length, sampling);
 
-  // 3. Build the axes. After an error there are no points, so sampled axes are left out.
-  const axes = expanded.flatMap(({ values, ...axis }): Axis[] => {
+  const axes: Axis[] = [];
+  for (const { values, ...axis } of expanded) {
     if ('listed' in values) {
-      const texts = values.listed.map(({ text }) => text);
-      const named = casesAt(data, axis.path, texts);
-      const option = optionAt(data, parsePath(axis.path) ?? [], choices);
-      const listed = values.listed.map((value) => {
-        // Baselines and labels recognise built-in names by their standard spelling.
-        const text =
-          named.cases || 'missing' in option ? undefined : respelled(value.text, option.type, { choices, data });
-        return typeof text === 'string' ? { ...value, text } : value;
-      });
-      return [{ ...axis, ...named, values: listed, isSampled: false }];
+      axes.push({ ...axis, ...listedValues(axis.path, values.listed, { data, choices }), isSampled: false });
+    } else if ('valueAt' in values && points.length > 0) {
+      const dimension = sampledPaths.indexOf(axis.path);
+      const texts = points.map((point) => values.valueAt(point[dimension]!, points.length));
+      const sampled = texts.map((text) => ({ text, place: axis.place }));
+      axes.push({ ...axis, ...casesAt(data, axis.path, texts), values: sampled, isSampled: true });
     }
-    if (!('valueAt' in values) || points.length === 0) return [];
-    const dimension = sampledAxes.findIndex(({ path }) => path === axis.path);
-    const texts = points.map((point) => values.valueAt(point[dimension]!, points.length));
-    return [
-      {
-        ...axis,
-        ...casesAt(data, axis.path, texts),
-        values: texts.map((text) => ({ text, place: axis.place })),
-        isSampled: true,
-      },
-    ];
-  });
+  }
   return { axes, errors };
 }
 
-const HOW_TO_SAMPLE = 'write samples: 50 under sweep, or --samples 50; or try each value: [a, b]';
-const HOW_TO_CHOOSE = 'such as ,points=5; or draw samples from it: --samples 50, or samples: 50 under sweep';
+function expandAxis({ path, place, source, sourcePlace }: WrittenAxis, data: unknown, choices: Choices): ExpandedAxis {
+  const values = valuesOf(source, sourcePlace, isWholeAt(path, data, choices));
+  return { path, place, values, isLogarithmic: 'range' in source && isLogarithmic(source.range) };
+}
 
-type Values =
-  | { readonly listed: readonly AxisValue[] }
-  | { readonly valueAt: ValueAt }
-  | { readonly problem: string; readonly hint?: string | undefined };
+/** The error of an axis whose values are unreadable, or have to be sampled in a sweep without samples. */
+function axisError(axis: WrittenAxis, values: Values, { samples }: Sampling): ScenarioError | undefined {
+  const error = (message: string, hint: string) => ({ place: axis.sourcePlace, path: axis.path, message, hint });
+  if ('problem' in values) return error(values.problem, values.hint ?? 'as in 0ms..60ms,step=15ms');
+  if ('listed' in values || samples !== undefined) return undefined;
+  if ('oneOf' in axis.source) return error('expected a number of samples with one-of', HOW_TO_SAMPLE);
+  return error('expected a step or a number of points after the range', HOW_TO_CHOOSE);
+}
+
+function nothingToSample(place: ErrorPlace): ScenarioError {
+  return {
+    place,
+    path: place.kind === 'flag' ? '' : 'sweep.samples',
+    message: 'expected an axis to sample, found none',
+    hint: 'write a range without a step, such as network.members.egress.delay: 0ms..60ms',
+  };
+}
+
+/** Draws one point per sample, with one dimension per sampled axis. */
+function drawPoints(dimensions: number, { samples = 0, seed }: Sampling): Points {
+  if (samples === 0 || dimensions === 0) return [];
+  return latinHypercube({ points: samples, dimensions }, new Streams(seed).stream('sweep/samples'));
+}
+
+/** The values of a listed axis in their standard spelling, by which baselines and labels recognise built-in names. */
+function listedValues(
+  path: string,
+  listed: readonly AxisValue[],
+  { data, choices }: { readonly data: unknown; readonly choices: Choices },
+): Pick<Axis, 'cases' | 'values'> {
+  const texts = listed.map(({ text }) => text);
+  const named = casesAt(data, path, texts);
+  const option = optionAt(data, parsePath(path) ?? [], choices);
+  if (named.cases || 'missing' in option) return { ...named, values: listed };
+  const values = listed.map((value) => {
+    const text = respelled(value.text, option.type, { choices, data });
+    return typeof text === 'string' ? { ...value, text } : value;
+  });
+  return { ...named, values };
+}
 
 function valuesOf(source: AxisSource, place: ErrorPlace, isWhole: boolean): Values {
   if ('problem' in source) return source;
