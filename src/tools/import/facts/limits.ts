@@ -12,7 +12,7 @@ import { memberOf } from '../settings/claims.js';
 import { isOfEtcd } from '../settings/flags.js';
 import type { Limit, Resource } from '../settings/limits.js';
 import { type Setup, setupsOf } from '../settings/setups.js';
-import { RANCHER } from '../settings/start.js';
+import { RANCHER, startsIn } from '../settings/start.js';
 import { measuredCores, sharedMachineEvidence } from './machine.js';
 
 /** The values that a scenario accepts. */
@@ -97,8 +97,14 @@ function limitsInForce({ parts }: Setup): readonly SourcedLimit[] {
 }
 
 /** Why the twin cannot have this limit; undefined if it can. */
-function obstacleTo({ resource, amount }: Limit, setup: Setup, members: readonly MeasuredMember[]): string | undefined {
+function obstacleTo(
+  { resource, amount, isOfUnit }: Limit,
+  setup: Setup,
+  members: readonly MeasuredMember[],
+): string | undefined {
   if (resource === undefined) return 'import does not read this kind of limit';
+  if (isOfUnit && startsIn(setup.settings.command ?? '', setup.settings.variables).some((each) => each.hasOwnCgroup))
+    return "etcd's container runs outside the unit's cgroup";
   if (Number.isNaN(amount)) return 'its value is not an absolute amount';
   // A backup job may have ETCD_ variables too, and a drop-in alone may belong to any unit.
   if (setup.form === 'variables' && ![...setup.flags.keys()].some(isOfEtcd))

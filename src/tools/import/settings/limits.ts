@@ -17,6 +17,8 @@ export interface Limit {
   readonly resource: Resource | undefined;
   /** In cores or bytes. NaN if the value cannot be read, and infinite if it lifts the limit. */
   readonly amount: number;
+  /** Set if it limits the cgroup of a systemd unit. */
+  readonly isOfUnit?: true;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

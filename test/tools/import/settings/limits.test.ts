@@ -137,3 +137,23 @@ test('members on one machine get their memory limit, and a warning names their C
   expect(limitsOf(cluster)).toEqual(Array(3).fill([2, 1024 * MIB]));
   expect(cluster.warnings).toContainEqual(expect.stringContaining('the limit cpus 0.5, since the members share'));
 });
+
+const containerUnit = (engine: string) =>
+  `[Service]\nExecStart=/usr/bin/${engine} -m 4g --cpus=3 quay.io/coreos/etcd:v3.6.4 etcd ${CLUSTER}\n`;
+const UNIT_LIMITS = 'MemoryMax=100M\nCPUQuota=10%\n';
+
+test.each([
+  ['itself', { 'etcd.service': containerUnit('docker run') + UNIT_LIMITS }],
+  ['a drop-in', { 'etcd.service': containerUnit('docker run'), 'etcd.service.d/a.conf': `[Service]\n${UNIT_LIMITS}` }],
+])('the limits that a unit has in %s do not apply to the container that it starts', (_, files) => {
+  const cluster = imported(files);
+  expect(limitsOf(cluster)[0]).toEqual([3, 4096 * MIB]);
+  expect(cluster.warnings).toContainEqual(
+    expect.stringContaining("MemoryMax 100M, since etcd's container runs outside"),
+  );
+});
+
+test("a unit's limits apply to a container that stays in the unit's cgroup", () => {
+  const cluster = imported({ 'etcd.service': containerUnit('podman run --cgroups=split') + UNIT_LIMITS });
+  expect(limitsOf(cluster)[0]).toEqual([0.1, 100 * MIB]);
+});
