@@ -51,20 +51,23 @@ export function limitsOf(members: readonly MeasuredMember[], parsedInputs: reado
   const telling = setups.filter((setup) => setup.form === 'command' || limitsInForce(setup).length > 0);
   const unnamed = telling.filter((setup) => memberOf(setup, members) === undefined);
   const used = new Set<Limit>();
+  const lowestOf = (resource: Resource, candidates: readonly Setup[]): Annotated | undefined => {
+    const usable = candidates
+      .flatMap(limitsInForce)
+      .filter(({ limit }) => limit.resource === resource && !obstacles.get(limit));
+    const lowest = least(usable, ({ limit }) => limit.amount);
+    for (const { limit } of usable) if (limit.amount === lowest!.limit.amount) used.add(limit);
+    return lowest && read(writtenAmount(lowest.limit), `${limitText(lowest.limit)} in ${lowest.source}`);
+  };
   const settingOf = (resource: Resource): LimitSetting => {
+    // Even if no source names a member, the account of each source says which of its limits count.
+    if (members.length === 0) return { common: lowestOf(resource, telling), ofMembers: new Map() };
     const ofMembers = new Map<string, Annotated | undefined>();
     const unseen: string[] = [];
     for (const member of members) {
       const own = telling.filter((setup) => memberOf(setup, members) === member);
       if (own.length + unnamed.length === 0) unseen.push(member.name);
-      const candidates = ([own, unnamed].find(({ length }) => length > 0) ?? telling).flatMap(limitsInForce);
-      const usable = candidates.filter(({ limit }) => limit.resource === resource && !obstacles.get(limit));
-      const lowest = least(usable, ({ limit }) => limit.amount);
-      for (const { limit } of usable) if (limit.amount === lowest!.limit.amount) used.add(limit);
-      ofMembers.set(
-        member.name,
-        lowest && read(writtenAmount(lowest.limit), `${limitText(lowest.limit)} in ${lowest.source}`),
-      );
+      ofMembers.set(member.name, lowestOf(resource, [own, unnamed].find(({ length }) => length > 0) ?? telling));
     }
     const [first, ...others] = ofMembers.values();
     if (others.every((other) => other?.value === first?.value))

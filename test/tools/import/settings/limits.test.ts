@@ -157,3 +157,8 @@ test("a unit's limits apply to a container that stays in the unit's cgroup", () 
   const cluster = imported({ 'etcd.service': containerUnit('podman run --cgroups=split') + UNIT_LIMITS });
   expect(limitsOf(cluster)[0]).toEqual([0.1, 100 * MIB]);
 });
+
+test('the error for a unit that names no member lists its limit as read, not as overruled', () => {
+  const text = '[Service]\nExecStart=/usr/bin/etcd --election-timeout=2000\nMemoryMax=4G\n';
+  expect(() => imported({ 'etcd.service': text })).toThrow(/the limit MemoryMax 4G$/);
+});
