@@ -30,26 +30,24 @@ export const commandLine: InputFormat = {
   longest: 2e5,
   read(text, source) {
     if (!/\b(?:etcd|k3s|rke2)\b/.test(text)) return undefined;
-    const starts = startsInText(text);
+    // In the output of `kubectl describe`, each container's section has its image near the top.
+    const sections = /^ +Limits:$/m.test(text) ? text.split(/^ +Image:.*/m) : [text];
+    const starts = sections.flatMap((section) =>
+      startsInText(section).map((start) => ({
+        ...start,
+        limits: [...(start.limits ?? []), ...describedLimits(section)],
+      })),
+    );
     if (starts.length === 0) return undefined;
-    const described = describedLimits(text);
-    return starts.map(({ limits = [], ...start }) => ({
-      kind: 'settings',
-      source,
-      form: 'command',
-      ...start,
-      limits: [...limits, ...described],
-    }));
+    return starts.map((start) => ({ kind: 'settings', source, form: 'command', ...start }));
   },
 };
 
 /** `kubectl describe pod` has one argument per line, and so have command lines that were copied from a web page. */
 const startsInText = (text: string) => startsIn(text.replaceAll('\0', ' ').replace(/\\?\n\s*(?=--?[a-z])/g, ' '));
 
-/** The `Limits:` of etcd's container in the output of `kubectl describe`. Each container's section has its image near the top. */
-function describedLimits(text: string): readonly Limit[] {
-  if (!text.includes('Limits:')) return [];
-  const section = text.split(/^ +Image:.*/m).find((each) => startsInText(each).length > 0) ?? '';
+/** The `Limits:` in one container's section of the output of `kubectl describe`. */
+function describedLimits(section: string): readonly Limit[] {
   const block = /^( *)Limits:\n((?:\1 +\S.*\n?)+)/m.exec(section)?.[2] ?? '';
   return limitsIn(
     'kubernetes',

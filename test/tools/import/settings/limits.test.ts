@@ -162,3 +162,17 @@ test('the error for a unit that names no member lists its limit as read, not as 
   const text = '[Service]\nExecStart=/usr/bin/etcd --election-timeout=2000\nMemoryMax=4G\n';
   expect(() => imported({ 'etcd.service': text })).toThrow(/the limit MemoryMax 4G$/);
 });
+
+test('each pod in the output of kubectl describe gets its own limits', () => {
+  const described = (name: string) => DESCRIBED.replace(CLUSTER, `--name=${name}\n      ${CLUSTER}`);
+  const pods = [
+    described('a'),
+    described('b').replace('500m', '3'),
+    described('c').replace(/ {4}Limits:\n.*500m\n.*\n/, ''),
+  ];
+  expect(limitsOf(imported({ source: pods.join('\n\n') }))).toEqual([
+    [0.5, 512 * MIB],
+    [3, 512 * MIB],
+    [2, undefined],
+  ]);
+});
