@@ -84,3 +84,23 @@ test('a harmless delay that is mostly in force does not take the blame for packe
   const { recovery } = metricsOf([LASTING_LOSS, delay]);
   expect([recovery.value > 30, recovery.isLowerBound]).toEqual([true, true]);
 });
+
+const compactionsAt = (times: readonly number[]) => times.map((at) => `{ at: ${at}s, action: compact, target: m1 }`);
+
+test.each([
+  ['every second', ['{ at: 1s, action: compact, target: m1, every: 1s }']],
+  ['written out for every second', compactionsAt(range(1, 55))],
+  ['written out for every third second', compactionsAt(range(1, 55, 3))],
+])('a compaction %s does not cut the episode of packet loss that ends', (_, steps) => {
+  const loss = '{ at: 5s, action: packet-loss, target: m1, ratio: 0.5%, for: 45s }';
+  for (const seed of ['1', '2', '3']) {
+    const { recovery } = metricsOf([loss, ...steps], { seed, 'workload.rate': '20/s' });
+    expect(recovery.value, `seed ${seed}`).toBeGreaterThan(25);
+  }
+});
+
+test('two slowing faults with a calm time between them are separate episodes, even beside frequent compactions', () => {
+  const stalls = [5, 30].map((at) => `{ at: ${at}s, action: slow-disk, target: m1, extra: 50ms, for: 5s }`);
+  const { recovery } = metricsOf([...stalls, '{ at: 1s, action: compact, target: m1, every: 1s }']);
+  expect(recovery.value).toBeCloseTo(5, 0);
+});
