@@ -1,7 +1,8 @@
 /*
  * Checks what a program passes to the functions of library.ts. In JavaScript, no compiler does that.
  *
- * A wrong first argument throws. An unknown option only warns, since programs that passed one have always run.
+ * A wrong first argument throws, and so do options that are not an object.
+ * An unknown option only warns, since programs that passed one have always run.
  */
 
 import { nearest } from '../../engine/index.js';
@@ -64,6 +65,7 @@ export function warnOnce(warning: string): void {
 /**
  * @param known has a key for each option
  * @param ownHint a better hint than the closest option, if the caller has one for this name
+ * @throws TypeError if the options are not an object
  */
 export function warnOfUnknownOptions<Options extends object>(
   functionName: string,
@@ -72,6 +74,11 @@ export function warnOfUnknownOptions<Options extends object>(
   ownHint?: (name: string) => string | undefined,
 ): void {
   const names = Object.keys(known);
+  if (options !== undefined && (typeof options !== 'object' || Array.isArray(options))) {
+    throw new TypeError(
+      `${functionName}: expected an object with options, found ${describe(options)}\nhint: its options are ${names.join(', ')}`,
+    );
+  }
   for (const name of Object.keys(options ?? {})) {
     if (names.includes(name)) continue;
     const suggestion = nearest(name, names);
