@@ -127,6 +127,16 @@ describe('errors = 0', { tags: 'long' }, () => {
     expect([exitCode, text.includes('faults[1] (add-learner at 2 s) never finished')]).toEqual([1, true]);
   });
 
+  test('passes beside a step that never finishes only if operations_unfinished accepts that step', async () => {
+    const faults = '{ at: 1s, action: crash, target: m3 }, { at: 2s, action: save-snapshot, target: m3 }';
+    const judgedWith = (...more: string[]) => run(scenarioWith(['no_writes < 5s', ...more], { faults }));
+    const { exitCode, text } = await judgedWith();
+    expect([exitCode, /assert\s+operations_unfinished\s+=\s+1/.test(text)], text).toEqual([1, true]);
+    expect((await judgedWith('operations_unfinished = 1')).exitCode).toBe(0);
+    expect((await judgedWith('operations_unfinished <= 1')).exitCode).toBe(0);
+    expect((await judgedWith('operations_unfinished = 0')).exitCode).toBe(1);
+  });
+
   test('passes if the end of the run cuts off a repetition, but not the only attempt', async () => {
     const backup = (when: string) => `{ ${when}, action: save-snapshot, target: m3 }`;
     const { exitCode, text } = await judged(backup('at: 1.9999s, every: 5s'));

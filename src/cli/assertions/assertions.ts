@@ -35,7 +35,7 @@ import { warningsOfRuns, withoutDistantQuota } from '../../analysis/judging/proj
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import type { Verdict } from '../../explain/verdict/answer.js';
 import type { SimulationJob } from '../../host/jobs/simulate.js';
-import { OPERATIONS_REFUSED } from '../../run/measuring/not-injected.js';
+import { OPERATIONS_REFUSED, OPERATIONS_UNFINISHED } from '../../run/measuring/not-injected.js';
 import { resultWarnings } from '../../run/measuring/result-warnings.js';
 import { capital, sentences } from '../../words/list.js';
 import { countedInDigits } from '../../words/number.js';
@@ -200,12 +200,12 @@ export async function checkAssertions(
     return verdictByRun.get(run.name)!;
   };
 
-  // An `--expect` that demands a refusal changes how the other assertions are judged, so a repetition needs it too.
-  const refusals = inScope(asked.filter(({ isGiven }) => isGiven)).filter(
-    ({ metric }) => metric === OPERATIONS_REFUSED,
+  // An `--expect` on refused or unfinished operations changes how the other assertions are judged, so a repetition needs it too.
+  const acceptances = inScope(asked.filter(({ isGiven }) => isGiven)).filter(
+    ({ metric }) => metric === OPERATIONS_REFUSED || metric === OPERATIONS_UNFINISHED,
   );
   const explainFailure: FailureExplainer = async ({ run, finding }, assertion) => {
-    const expect = new Set([...(run.failure ? [] : refusals), assertion].map(({ text }) => text));
+    const expect = new Set([...(run.failure ? [] : acceptances), assertion].map(({ text }) => text));
     const repetition = await run.repetition?.([...expect]);
     // If a run could not be checked, its finding says why, and the command that repeats it prints the verdict.
     const isExplained = finding.kind === 'not-checked' && repetition !== undefined;

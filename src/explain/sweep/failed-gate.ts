@@ -45,7 +45,7 @@ function uncheckedHint({ metric }: Assertion, run: CellResult): string {
   if (missed?.isPreempted) return '';
   if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
   if (unfinishedIn(run.metrics).length > 0 && !run.metrics[metric]?.isLowerBound)
-    return 'Raise stop.after, or find out what holds up the step that never finished.';
+    return 'If the step only needs more time, raise stop.after.';
 
   // The metric is a lower bound, or the run ended before it was measured.
   const found = run.metrics[metric];

@@ -3,7 +3,7 @@
  * of its load (a stream or a rollout) is *not injected* if it never began.
  * Such a run passes no assertion, and is not ranked against runs in which it did begin. An operation
  * that began but did not complete is *unfinished*. That run passes no assertion either, unless its end merely cut off a
- * repetition, but it is compared, with a warning.
+ * repetition or the scenario asserts `operations_unfinished`. It is compared, with a warning.
  *
  * Both are stored as metrics, such as `not_injected: faults[0] (crash at 3 s)` or `unfinished: ...`, so that they travel with the
  * run into the cache and into result files.
@@ -24,6 +24,9 @@ export const THE_WORKLOAD = 'the workload';
 
 /** The metric with which a scenario asserts that etcd refuses an operation. */
 export const OPERATIONS_REFUSED = 'operations_refused';
+
+/** The metric with which a scenario accepts that operations never finish. */
+export const OPERATIONS_UNFINISHED = 'operations_unfinished';
 
 /** How metrics and messages name an entry of the scenario's faults: `faults[0] (crash at 3 s)`. */
 export function faultLabel(fault: FaultConfig, index: number): string {
@@ -48,10 +51,24 @@ export function outcomeOfFault(metrics: object, index: number): FaultOutcome {
   return isMarked('unfinished') ? 'unfinished' : 'done';
 }
 
-/** The labels of the operations that never finished in a run, apart from repetitions that its end has cut off. */
+/** The labels of the operations that never finished in a run, apart from accepted ones and repetitions that its end has cut off. */
 export function unfinishedIn(metrics: RunResult['metrics']): readonly string[] {
-  const names = Object.keys(metrics).filter((name) => name.startsWith('unfinished: ') && !metrics[name]!.isCutOff);
-  return names.map((name) => parseMetric(name).labels.fault!);
+  return Object.entries(metrics)
+    .filter(([name, { isCutOff, isAccepted }]) => name.startsWith('unfinished: ') && !isCutOff && !isAccepted)
+    .map(([name]) => parseMetric(name).labels.fault!);
+}
+
+/** Marks a run's unfinished operations, so that they no longer keep it from passing. They still get their warning. */
+export function withUnfinishedAccepted(metrics: RunResult['metrics']): RunResult['metrics'] {
+  const marked = { ...metrics };
+  for (const [name, value] of Object.entries(metrics))
+    if (name.startsWith('unfinished: ')) marked[name] = { ...value, isAccepted: true };
+  return marked;
+}
+
+/** `faults[0] (defragment at 5 s) never finished (if that is intended, assert operations_unfinished = 1)` */
+export function unfinishedText(labels: readonly string[]): string {
+  return `${listed(labels)} never finished (if that is intended, assert ${OPERATIONS_UNFINISHED} = ${labels.length})`;
 }
 
 /** One injection of a repeated operation. */
