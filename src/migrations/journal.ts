@@ -1,15 +1,16 @@
 /*
- * Reads a *journal* of the first release. A journal records a parameter sweep's progress as JSON lines: the first line
+ * Reads the *journals* of earlier releases. A journal records a parameter sweep's progress as JSON lines: the first line
  * identifies the sweep, each line with an `index` is a completed run, and a line with `finished` marks the end.
  */
 
 import type { CellResult } from '../analysis/judging/cell.js';
+import { OPERATIONS_UNFINISHED, withUnfinishedAccepted } from '../run/measuring/not-injected.js';
 import type { SweepIdentity } from '../tools/sweep/identity.js';
 
 type Line = Readonly<Record<string, unknown>>;
 
 /**
- * That format has no sweep id in its lines, and no copy of the scenario's text or plug-ins. So the text is rebuilt from the
+ * The first release's format has no sweep id in its lines, and no copy of the scenario's text or plug-ins. So the text is rebuilt from the
  * parsed scenario, and the plug-ins are listed as missing.
  */
 export function fromFirstFormat(first: Line, rest: readonly Line[]) {
@@ -25,7 +26,18 @@ export function fromFirstFormat(first: Line, rest: readonly Line[]) {
       plugIns: [],
       files: { missing: Array.isArray(plugIns) ? plugIns.map(String) : [] },
     },
-    completed: rest.filter(({ index }) => index !== undefined) as unknown as readonly CellResult[],
+    completed: (rest.filter(({ index }) => index !== undefined) as unknown as readonly CellResult[]).map(
+      withStoredVerdict,
+    ),
     finished: rest.some(({ finished }) => finished === true),
   };
+}
+
+/**
+ * Until 1.12.0, an unfinished step failed no assertion, and a run did not record whether its end had merely cut off a repetition.
+ * Such a run, which lacks `operations_unfinished`, keeps its verdict.
+ */
+export function withStoredVerdict(run: CellResult): CellResult {
+  if (run.metrics === undefined || OPERATIONS_UNFINISHED in run.metrics) return run;
+  return { ...run, metrics: withUnfinishedAccepted(run.metrics) };
 }

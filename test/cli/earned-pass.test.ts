@@ -1,4 +1,5 @@
 /* Exit code 0 means that the assertions were tested: lost requests, unfinished steps and missing runs earn no pass. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { emptyFolder, invoke } from './invoke.js';
@@ -163,4 +164,22 @@ test('merge --partial passes no assertion while the shard that fails it is missi
   expect(partial.exitCode).toBe(1);
   expect(partial.stderr).toContain('not decided, since 2 of its 4 runs are missing');
   expect(partial.stdout + partial.stderr).not.toMatch(/passed: |passes/);
+});
+
+test('merge keeps the verdict of 1.12.0 on a repetition that the end of the run cut off', {
+  tags: 'long',
+}, async () => {
+  const shards = emptyFolder();
+  const faults = '{ at: 1.9999s, every: 5s, action: save-snapshot, target: m3 }';
+  const sweep = ['--vary', 'delay=1ms,2ms', '--replications', '1', '--jobs', '1'];
+  for (const shard of ['1', '2']) {
+    const out = join(shards, shard);
+    await invokeOn('sweep', scenarioWith(['errors = 0'], { faults }), ...sweep, '--shard', `${shard}/2`, '--out', out);
+    // Remove what 1.12.0 did not record.
+    const stored = readFileSync(join(out, 'cells.jsonl'), 'utf8');
+    expect(stored).toContain('"isCutOff":true');
+    writeFileSync(join(out, 'cells.jsonl'), stored.replace(/,"isCutOff":true|,"operations_unfinished":\{.*?\}/g, ''));
+  }
+  const { exitCode, stderr } = await invoke('merge', shards);
+  expect(exitCode, stderr).toBe(0);
 });

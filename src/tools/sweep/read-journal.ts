@@ -9,7 +9,7 @@ import type { CellResult } from '../../analysis/judging/cell.js';
 import { UsageError } from '../../cli/failure.js';
 import { isNewerFormat } from '../../cli/output/manifest.js';
 import { count, fitting, isObject, list, object, text } from '../../engine/shape.js';
-import { fromFirstFormat } from '../../migrations/journal.js';
+import { fromFirstFormat, withStoredVerdict } from '../../migrations/journal.js';
 import { areStartConditions } from '../../run/start-conditions.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
@@ -73,7 +73,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
     source: source as ScenarioCopy,
     completed: entries
       .filter(({ index }) => index !== undefined)
-      .map(({ sweep: _, ...result }) => result as unknown as CellResult),
+      .map(({ sweep: _, ...result }) => withStoredVerdict(result as unknown as CellResult)),
     damaged,
     finished: entries.some(({ finished }) => finished === true),
     hasFailed: entries.some(({ failed }) => failed === true),
