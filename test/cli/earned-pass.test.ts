@@ -183,3 +183,12 @@ test('merge keeps the verdict of 1.12.0 on a repetition that the end of the run 
   const { exitCode, stderr } = await invoke('merge', shards);
   expect(exitCode, stderr).toBe(0);
 });
+
+test("a latency's share of lost requests says what it counts if other requests fared better", {
+  tags: 'long',
+}, async () => {
+  const workload = '{ kind: open-loop, operations: { put: 1, sget: 1 }, rate: 40/s, timeout: 1s }';
+  const faults = '{ at: 1s, action: partition, target: m2, for: 6s }';
+  const { text } = await run(scenarioWith(['put_latency_p99 < 3s'], { workload, faults }));
+  expect(text.replace(/\s+/g, ' ')).toMatch(/% of the requests that put_latency_p99 covers failed/);
+});
