@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type Counterexample, mutantNamed, readCounterexample } from '../../../src/search/counterexample.js';
 import { runAtItsLevel } from '../../../src/search/levels.js';
-import { emptyFolder, typed } from '../../cli/invoke.js';
+import { emptyFolder, inFolder, interrupt, typed } from '../../cli/invoke.js';
 import { withSeedThat } from '../../search/seed-search.js';
 
 const read = (file: string) => readCounterexample(readFileSync(file, 'utf8')) as Counterexample;
@@ -93,6 +93,15 @@ describe.each([
     expect([bySearch.exitCode, bySearch.stderr]).toEqual([1, expect.stringContaining('the recorded steps pass, but')]);
     expect((await typed(printedCommand(bySearch.stdout), folder)).stderr).toBe('the same as recorded\n');
     expect(await typed('etcdsim replay stale.json --fixed --jobs 2', folder)).toEqual(bySearch);
+  });
+
+  test('does not pass if Ctrl-C stops the short search', async () => {
+    const folder = await searched();
+    write(join(folder, 'fixed.mjs'), fix);
+    const { exitCode, stderr } = await inFolder(folder, () =>
+      interrupt('replay', 'found.json', '--variant', './fixed.mjs', '--fixed'),
+    );
+    expect([exitCode, stderr.includes('passed')], stderr).toEqual([130, false]);
   });
 
   test('passes once it is fixed, unless the unedited variant passes too', async () => {
