@@ -1,7 +1,8 @@
-// node scripts/random-scenarios.mjs [--count N] [--seed S] [--streams | --plans] > list.yaml
+// node scripts/random-scenarios.mjs [--count N] [--seed S] [--streams | --disks | --plans] > list.yaml
 //
 // Draws scenarios with one or two faults for scripts/record-trials.mjs. With --streams they have leases and watches, and only what
-// clientv3 can do. With --plans they are maintenance plans of two to five steps instead. Run `npm run build` first.
+// clientv3 can do. With --disks they have the same load, and one slow or failing disk. With --plans they are maintenance plans of two
+// to five steps instead. Run `npm run build` first.
 
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
@@ -13,6 +14,7 @@ const { values: options } = parseArgs({
     count: { type: 'string', default: '40' },
     seed: { type: 'string', default: '1' },
     streams: { type: 'boolean' },
+    disks: { type: 'boolean' },
     plans: { type: 'boolean' },
   },
 });
@@ -93,8 +95,30 @@ function drawScenario(name) {
   };
 }
 
+/** The times that a slow disk adds to each sync. */
+const SYNC_DELAYS = ['20ms', '50ms', '100ms', '200ms', '400ms', '700ms', '1500ms', '3s'];
+
+function drawDiskScenario(name) {
+  const { draw } = choicesFor(name);
+  const fault = draw(false, false, false, false, true)
+    ? { action: 'failing-disk' }
+    : { action: 'slow-disk', extra: draw(...SYNC_DELAYS) };
+  return {
+    name,
+    cluster: { members: draw(3, 3, 5), leader: 'm1' },
+    network: { members: { egress: { delay: draw('2.5ms', '5ms', '10ms') } } },
+    ...drawStreams(draw),
+    // The fault lasts for most of the trial, so that the median latencies show it.
+    faults: [{ at: '3s', ...fault, target: draw('leader', 'follower'), for: '18s' }],
+    stop: { after: '30s', 'when-done': false },
+  };
+}
+
+function drawNumbered(number, index) {
+  if (options.plans) return drawPlan(`plan-${options.seed}-${number}`, index);
+  if (options.disks) return drawDiskScenario(`disk-${options.seed}-${number}`);
+  return drawScenario(`random-${options.seed}-${number}`);
+}
+
 const names = Array.from({ length: Number(options.count) }, (_, i) => String(i + 1).padStart(2, '0'));
-const scenarios = names.map((number, i) =>
-  options.plans ? drawPlan(`plan-${options.seed}-${number}`, i) : drawScenario(`random-${options.seed}-${number}`),
-);
-process.stdout.write(stringify(scenarios));
+process.stdout.write(stringify(names.map(drawNumbered)));
