@@ -98,11 +98,11 @@ function drawScenario(name) {
 /** The times that a slow disk adds to each sync. */
 const SYNC_DELAYS = ['20ms', '50ms', '100ms', '200ms', '400ms', '700ms', '1500ms', '3s'];
 
-function drawDiskScenario(name) {
+/** Every fifth disk fails. The others take the delays in turn, so that 20 scenarios have each delay twice. */
+function drawDiskScenario(name, index) {
   const { draw } = choicesFor(name);
-  const fault = draw(false, false, false, false, true)
-    ? { action: 'failing-disk' }
-    : { action: 'slow-disk', extra: draw(...SYNC_DELAYS) };
+  const extra = SYNC_DELAYS[(index - Math.floor(index / 5)) % SYNC_DELAYS.length];
+  const fault = index % 5 === 4 ? { action: 'failing-disk' } : { action: 'slow-disk', extra };
   return {
     name,
     cluster: { members: draw(3, 3, 5), leader: 'm1' },
@@ -116,7 +116,7 @@ function drawDiskScenario(name) {
 
 function drawNumbered(number, index) {
   if (options.plans) return drawPlan(`plan-${options.seed}-${number}`, index);
-  if (options.disks) return drawDiskScenario(`disk-${options.seed}-${number}`);
+  if (options.disks) return drawDiskScenario(`disk-${options.seed}-${number}`, index);
   return drawScenario(`random-${options.seed}-${number}`);
 }
 
