@@ -4,8 +4,8 @@
  */
 
 import type { ProcessContext } from './context.js';
-import type { DiskSlowdown } from './disk.js';
 import { ETCD_RELEASES } from './release.js';
+import type { Syncer } from './syncer.js';
 import { UnsyncedWrites } from './unsynced-writes.js';
 
 /** Record framing of one entry in the WAL: length, CRC, type, raft entry header. */
@@ -13,10 +13,10 @@ export const WAL_RECORD_OVERHEAD_BYTES = 40;
 /** If the bytes of a write need less CPU time than this, it counts as part of the fixed cost, which saves a simulation event. */
 export const NEGLIGIBLE_US = 50;
 
-type WalParts = Pick<
-  ProcessContext,
-  'simulator' | 'program' | 'metrics' | 'config' | 'disk' | 'publish' | 'storage' | 'decisions'
->;
+interface WalParts
+  extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'publish' | 'storage' | 'decisions'> {
+  readonly syncer: Syncer;
+}
 
 /**
  * The write-ahead log. It saves one batch at a time: a write and, if raft demands it, an fdatasync.
@@ -26,10 +26,6 @@ type WalParts = Pick<
 export class Wal {
   /** The contents of the writes that a crash could still lose. */
   readonly unsynced: UnsyncedWrites;
-  /** Set by a slow-disk fault. */
-  slowdown: DiskSlowdown = { factor: 1, extraUs: 0 };
-  /** Set by a failing-disk fault, and called when a write would have ended. */
-  failed: (() => void) | undefined = undefined;
   private readonly parts: WalParts;
   /** Whether this release of etcd counts each byte twice in its metric. */
   private readonly countsTwice: boolean;
@@ -38,19 +34,17 @@ export class Wal {
   private startedUs = 0;
   private saved: () => void = () => {};
   private readonly onEncoded = (): void => {
-    const { simulator, program, config } = this.parts;
+    const { simulator, program, config, syncer } = this.parts;
     this.startedUs = simulator.nowUs;
-    if (this.failed === undefined) this.unsynced.flushed();
+    if (syncer.failed === undefined) this.unsynced.flushed();
     program.run(config.disk.syncUs, this.onWritten, undefined);
   };
-  private readonly onWritten = (): void => this.parts.disk.flush(this.bytes, this.slowdown, this.onDisk);
+  private readonly onWritten = (): void => this.parts.syncer.flush(this.bytes, this.onDisk);
   private readonly onDisk = (begunUs: number): void => {
     const { program, publish } = this.parts;
     publish.disks?.({ kind: 'disk-written', purpose: 'wal', bytes: this.bytes, askedUs: this.startedUs, begunUs });
-    if (this.failed === undefined) {
-      this.unsynced.synced();
-      program.wake(this.onSaved, undefined);
-    } else if (program.alive) this.failed();
+    this.unsynced.synced();
+    program.wake(this.onSaved, undefined);
   };
   private readonly onSaved = (): void => {
     const { metrics, simulator } = this.parts;

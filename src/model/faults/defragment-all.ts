@@ -1,9 +1,8 @@
 import { type Process, spawn, wait } from '../../engine/index.js';
 import type { Member } from '../etcd/index.js';
 import { isListed } from './cluster-state.js';
-import { beginDefragmentation } from './defragment.js';
+import { requestDefragmentation } from './defragment.js';
 import { type FaultEnv, fault } from './fault.js';
-import { refusedByRecipient } from './maintenance-request.js';
 import { startingWith } from './operator.js';
 
 export const defragmentAll = fault({
@@ -31,17 +30,15 @@ export const defragmentAll = fault({
   },
 });
 
-/** Like etcdctl, this goes on after a member that is down or is a learner. The operation then stays unfinished. */
+/** Like etcdctl, this goes on after a member that fails. The operation then stays unfinished. */
 function* defragmentEach(env: FaultEnv, first: Member): Process {
   let hasSkipped = false;
   for (const member of startingWith(first, env.members)) {
     if (!isListed(member, env.members)) continue;
-    const refusal = refusedByRecipient(member);
-    if (refusal === undefined) yield* wait<void>((done) => beginDefragmentation(env, member, done));
-    else {
-      hasSkipped = true;
-      env.refused?.(`${member.name}: ${refusal}`, 'defragment');
-    }
+    const error = yield* wait<string | undefined>((done) => requestDefragmentation(env, member, done));
+    if (error === undefined) continue;
+    hasSkipped = true;
+    env.refused?.(`${member.name}: ${error}`, 'defragment');
   }
   if (!hasSkipped) env.finished?.();
 }

@@ -1,4 +1,5 @@
 import type { Member } from '../etcd/index.js';
+import type { Answered } from '../etcd/maintenance.js';
 import { isResponsive } from './cluster-state.js';
 import { type FaultEnv, fault } from './fault.js';
 import { refusedByRecipient } from './maintenance-request.js';
@@ -22,15 +23,18 @@ export const defragment = fault({
     endMark: 'answers again',
   },
   inject(env, target) {
-    const refusal = refusedByRecipient(target);
-    if (refusal === undefined) beginDefragmentation(env, target, () => env.finished?.());
-    else env.refused?.(refusal);
+    requestDefragmentation(env, target, (error) => (error === undefined ? env.finished?.() : env.refused?.(error)));
     return undefined;
   },
 });
 
-/** Asks a running member to defragment. A process that hangs begins only when it runs again. */
-export function beginDefragmentation({ track }: FaultEnv, member: Member, done: () => void): void {
+/** Asks a member to defragment. A process that hangs begins only when it runs again. */
+export function requestDefragmentation({ track }: FaultEnv, member: Member, done: Answered): void {
+  const refusal = refusedByRecipient(member);
+  if (refusal !== undefined) {
+    done(refusal);
+    return;
+  }
   const { process } = member;
   // The defragmentation counts as begun once the process that was asked is running; a restart loses the request.
   track?.({ hasBegun: () => member.process === process && isResponsive(member) });

@@ -8,6 +8,7 @@ import { etcdDecisions } from '../../model/etcd/decisions.js';
 import { Disk } from '../../model/etcd/disk.js';
 import { MemberMetrics } from '../../model/etcd/metrics.js';
 import { RaftDriver } from '../../model/etcd/raft-driver.js';
+import { Syncer } from '../../model/etcd/syncer.js';
 import { Wal } from '../../model/etcd/wal.js';
 import { Network } from '../../model/network/index.js';
 import { MemoryStorage } from '../../model/raft/memory-storage.js';
@@ -132,7 +133,17 @@ export class ElectionTrials {
     storage.append(entries(logLength));
     storage.setHardState({ term, vote: NONE, commit: 0 });
     const program = new Program(cpu);
-    const wal = new Wal({ simulator, program, config, metrics, disk, storage, decisions: etcdDecisions, publish: {} });
+    const syncer = new Syncer({ program, disk });
+    const wal = new Wal({
+      simulator,
+      program,
+      config,
+      metrics,
+      syncer,
+      storage,
+      decisions: etcdDecisions,
+      publish: {},
+    });
     const driver = new RaftDriver({
       simulator,
       program,

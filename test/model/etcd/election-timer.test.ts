@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftSettings } from '../../../src/model/etcd/config.js';
 import { RaftDriver } from '../../../src/model/etcd/raft-driver.js';
+import { Syncer } from '../../../src/model/etcd/syncer.js';
 import { Wal } from '../../../src/model/etcd/wal.js';
 import { newMessage } from '../../../src/model/raft/message.js';
 import type { MemberId, Message } from '../../../src/model/raft/types.js';
@@ -36,7 +37,12 @@ function member({ fsyncMs = 0, blockingWrites = false, logLength = 0, raft = {} 
   storage.setHardState({ term: 1, vote: 0 as MemberId, commit: 0 });
   const sent: { readonly ms: number; readonly message: Message }[] = [];
   const nothing = () => {};
-  const driver = new RaftDriver({ ...context, wal: new Wal(context), id: ids[0]!, appliedIndex: 0 });
+  const driver = new RaftDriver({
+    ...context,
+    wal: new Wal({ ...context, syncer: new Syncer(context) }),
+    id: ids[0]!,
+    appliedIndex: 0,
+  });
   const dispatch = (message: Message) => void sent.push({ ms: simulator.nowUs / MS, message });
   driver.start(
     { leadershipChanged: nothing, dispatch, turned: nothing },

@@ -1,0 +1,62 @@
+/*
+ * Counts the syncs that a member makes on its rarer paths. Its disk is so slow that a duration shows their number. The counts are
+ * those of etcd's source, and measurements/disks/ has a trial on real etcd for each.
+ */
+import { expect, test } from 'vitest';
+import type { Member } from '../../../src/model/etcd/index.js';
+import { put, type Setting, TestCluster } from './cluster-fixture.js';
+
+const SYNC_US = 200_000;
+const syncsIn = (us: number) => Math.round(us / SYNC_US);
+
+/** A cluster that has come to rest after one write. */
+function atRest(setting: Setting = {}) {
+  const cluster = TestCluster.settled({ version: '3.6', ...setting });
+  const client = cluster.client('m1');
+  cluster.call(client, put('key'));
+  cluster.runFor(1e6);
+  const slowDown = (member: Member) => cluster.inject('slow-disk', member, { extra: `${SYNC_US}us` });
+  /** How many syncs pass until `holds` is true. */
+  function syncsUntil(holds: () => boolean): number {
+    const startUs = cluster.nowUs;
+    expect(cluster.runUntil(holds)).toBe(true);
+    return syncsIn(cluster.nowUs - startUs);
+  }
+  return { cluster, client, slowDown, syncsUntil, leader: cluster.member('m1') };
+}
+
+/** A cluster whose member m3 has missed so much that it needs a snapshot, as soon as `reconnect` is called. */
+function withLaggard() {
+  const scene = atRest({ raft: { 'snapshot-count': 10, 'snapshot-catchup-entries': 5 } });
+  const { cluster, client } = scene;
+  const laggard = cluster.member('m3');
+  const reconnect = cluster.inject('crash', laggard);
+  for (let i = 0; i < 25; i++) cluster.call(client, put('key'));
+  cluster.runFor(1e6);
+  return { ...scene, laggard, reconnect };
+}
+
+test('on a failing disk, a defragmentation is refused, and the member lives on', () => {
+  const { cluster } = atRest();
+  const member = cluster.member('m3');
+  cluster.inject('failing-disk', member);
+  const errors: unknown[] = [];
+  member.maintenance!.defragment((error) => errors.push(error));
+  cluster.runFor(1e6);
+  expect([errors, member.up, member.process!.parts.backend.locked]).toEqual([['input/output error'], true, false]);
+});
+
+test('a failed commit of the backend ends a member, even if its WAL has nothing more to write', () => {
+  const { cluster, client, leader } = atRest({ members: 1 });
+  cluster.call(client, put('key'));
+  cluster.inject('failing-disk', leader);
+  cluster.runFor(1e6);
+  expect(leader.up).toBe(false);
+});
+
+test('the defragmentation of a small database takes six syncs', () => {
+  const { leader, slowDown, syncsUntil } = atRest();
+  slowDown(leader);
+  leader.maintenance!.defragment(() => {});
+  expect(syncsUntil(() => !leader.process!.parts.backend.locked)).toBe(6);
+});
