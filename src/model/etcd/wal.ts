@@ -12,6 +12,8 @@ import { UnsyncedWrites } from './unsynced-writes.js';
 export const WAL_RECORD_OVERHEAD_BYTES = 40;
 /** If the bytes of a write need less CPU time than this, it counts as part of the fixed cost, which saves a simulation event. */
 export const NEGLIGIBLE_US = 50;
+/** The write that fills a file syncs that file, the next one, and their folder. Source: wal.go (SegmentSizeBytes, cut). */
+const NEW_FILE = { afterBytes: 64_000_000, syncs: 3 };
 
 interface WalParts
   extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'publish' | 'storage' | 'decisions'> {
@@ -21,7 +23,8 @@ interface WalParts
 /**
  * The write-ahead log. It saves one batch at a time: a write and, if raft demands it, an fdatasync.
  *
- * Model: a WAL write that does not need a sync takes no time.
+ * Model: a WAL write that does not need a sync takes no time. Each process begins with an empty WAL file, so its first new file is due
+ * after 64 MB. A real member's may be due at any time.
  */
 export class Wal {
   /** The contents of the writes that a crash could still lose. */
@@ -33,6 +36,10 @@ export class Wal {
   private bytes = 0;
   private startedUs = 0;
   private saved: () => void = () => {};
+  /** How many syncs the current batch needs, the running one included. */
+  private syncsLeft = 0;
+  /** The size of the current file. */
+  private fileBytes = 0;
   private readonly onEncoded = (): void => {
     const { simulator, program, config, syncer } = this.parts;
     this.startedUs = simulator.nowUs;
@@ -49,7 +56,9 @@ export class Wal {
   private readonly onSaved = (): void => {
     const { metrics, simulator } = this.parts;
     metrics.walFsync.observe((simulator.nowUs - this.startedUs) / 1e6);
-    this.saved();
+    this.bytes = 0;
+    if (--this.syncsLeft > 0) this.onEncoded();
+    else this.saved();
   };
 
   constructor(parts: WalParts) {
@@ -62,7 +71,13 @@ export class Wal {
   save(bytes: number, sync: boolean, saved: () => void): void {
     const { metrics, program, config } = this.parts;
     metrics.walWriteBytes.value += this.countsTwice ? 2 * bytes : bytes;
-    if (!sync) {
+    this.fileBytes += bytes;
+    this.syncsLeft = Number(sync);
+    if (this.fileBytes >= NEW_FILE.afterBytes) {
+      this.fileBytes = 0;
+      this.syncsLeft = NEW_FILE.syncs;
+    }
+    if (this.syncsLeft === 0) {
       saved();
       return;
     }

@@ -60,3 +60,13 @@ test('the defragmentation of a small database takes six syncs', () => {
   leader.maintenance!.defragment(() => {});
   expect(syncsUntil(() => !leader.process!.parts.backend.locked)).toBe(6);
 });
+
+test('the write that fills 64 MB of the WAL takes three syncs, and the others one', () => {
+  const { cluster, client, leader, slowDown } = atRest({ members: 1 });
+  slowDown(leader);
+  const syncs = Array.from({ length: 130 }, () => {
+    cluster.runFor(1e6);
+    return syncsIn(cluster.call(client, put('key', 'large', 1e6)).tookUs);
+  });
+  expect(syncs).toEqual(syncs.map((_, i) => (i === 63 || i === 127 ? 3 : 1)));
+});
