@@ -1,10 +1,13 @@
+import type { Process } from '../../engine/index.js';
 import type { RawNode } from '../raft/raw-node.js';
 import type { ConfState, Message } from '../raft/types.js';
 import type { Applier, StateSnapshot } from './applier.js';
+import type { Backend } from './backend.js';
 import type { ProcessContext } from './context.js';
 import { ETCD_RELEASES } from './release.js';
 import type { SnapshotTransfers } from './snapshot-transfers.js';
 import type { Lessor, MvccStore } from './storage/index.js';
+import type { Syncer } from './syncer.js';
 
 export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'config' | 'storage' | 'file'> {
   readonly snapshotIndex: number;
@@ -12,9 +15,14 @@ export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'co
   readonly raw: RawNode;
   readonly store: MvccStore;
   readonly lessor: Lessor;
-  readonly applier: Pick<Applier, 'appliedIndex' | 'alarms'>;
+  readonly applier: Pick<Applier, 'appliedIndex' | 'alarms' | 'betweenBatches'>;
+  readonly backend: Pick<Backend, 'commitNow'>;
+  readonly syncer: Syncer;
   readonly roster: { readonly confState: ConfState };
 }
+
+/** The syncs that record a snapshot: one for its file, and one for its mark in the WAL. Source: storage.go (SaveSnap). */
+export const SNAPSHOT_SYNCS = 2;
 
 /** Makes snapshots of the applied state: every --snapshot-count entries, and whenever the leader sends a MsgSnap. */
 export class Snapshotter {
@@ -48,6 +56,18 @@ export class Snapshotter {
     storage.createSnapshot(appliedIndex, this.state());
     if (appliedIndex > snapshotCatchupEntries && this.mayCompact())
       storage.compact(appliedIndex - snapshotCatchupEntries);
+    this.parts.applier.betweenBatches(this.save());
+  }
+
+  /**
+   * Takes the time that etcd needs to save a snapshot. Source: server.go (snapshot).
+   *
+   * Model: a member goes on writing its WAL while it saves a snapshot of its own. In etcd, that has to wait for one of the syncs.
+   */
+  private *save(): Process {
+    const { backend, syncer } = this.parts;
+    yield* backend.commitNow();
+    for (let i = 0; i < SNAPSHOT_SYNCS; i++) yield* syncer.sync(0);
   }
 
   /** As in etcd, a compaction that is skipped is not made up for: the log keeps growing until the next one is due. */

@@ -70,3 +70,19 @@ test('the write that fills 64 MB of the WAL takes three syncs, and the others on
   });
   expect(syncs).toEqual(syncs.map((_, i) => (i === 63 || i === 127 ? 3 : 1)));
 });
+
+test('a member that saves a snapshot applies nothing for four syncs', () => {
+  const { cluster, client, slowDown, syncsUntil } = atRest({ raft: { 'snapshot-count': 10 } });
+  const member = cluster.member('m3');
+  const { snapshotter } = member.process!.parts;
+  const before = snapshotter.snapshotIndex;
+  slowDown(member);
+  while (member.appliedIndex < before + 10) {
+    cluster.call(client, put('key'));
+    cluster.runFor(1e6);
+  }
+  cluster.call(client, put('key'));
+  cluster.runUntil(() => snapshotter.snapshotIndex > before);
+  cluster.call(client, put('key'));
+  expect(syncsUntil(() => member.appliedIndex > snapshotter.snapshotIndex)).toBe(4);
+});
