@@ -7,6 +7,7 @@ import type { ConnectionEnd } from '../network/types.js';
 import type { MemberId, Message } from '../raft/types.js';
 import type { PeerAddress } from './config.js';
 import type { ProcessContext } from './context.js';
+import type { Syncer } from './syncer.js';
 import { distrusts, tlsCosts } from './tls.js';
 
 export interface RaftFrame {
@@ -42,13 +43,12 @@ export type PeersParts = Pick<
   | 'program'
   | 'config'
   | 'metrics'
-  | 'disk'
   | 'file'
   | 'self'
   | 'addresses'
   | 'messageLog'
   | 'disturbances'
->;
+> & { readonly syncer: Syncer };
 
 /** What the streams and the pipeline between a member and one of its peers share. */
 export interface PeerLink {

@@ -1,4 +1,4 @@
-import type { Process } from '../../engine/index.js';
+import { type Process, wait } from '../../engine/index.js';
 import type { RawNode } from '../raft/raw-node.js';
 import type { ConfState, Message } from '../raft/types.js';
 import type { Applier, StateSnapshot } from './applier.js';
@@ -8,6 +8,7 @@ import { ETCD_RELEASES } from './release.js';
 import type { SnapshotTransfers } from './snapshot-transfers.js';
 import type { Lessor, MvccStore } from './storage/index.js';
 import type { Syncer } from './syncer.js';
+import { WAL_RECORD_OVERHEAD_BYTES, type Wal } from './wal.js';
 
 export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'config' | 'storage' | 'file'> {
   readonly snapshotIndex: number;
@@ -18,11 +19,9 @@ export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'co
   readonly applier: Pick<Applier, 'appliedIndex' | 'alarms' | 'betweenBatches'>;
   readonly backend: Pick<Backend, 'commitNow'>;
   readonly syncer: Syncer;
+  readonly wal: Wal;
   readonly roster: { readonly confState: ConfState };
 }
-
-/** The syncs that record a snapshot: one for its file, and one for its mark in the WAL. Source: storage.go (SaveSnap). */
-export const SNAPSHOT_SYNCS = 2;
 
 /** Makes snapshots of the applied state: every --snapshot-count entries, and whenever the leader sends a MsgSnap. */
 export class Snapshotter {
@@ -59,15 +58,13 @@ export class Snapshotter {
     this.parts.applier.betweenBatches(this.save());
   }
 
-  /**
-   * Takes the time that etcd needs to save a snapshot. Source: server.go (snapshot).
-   *
-   * Model: a member goes on writing its WAL while it saves a snapshot of its own. In etcd, that has to wait for one of the syncs.
-   */
+  /** Takes the time that etcd needs to save a snapshot. Source: server.go (snapshot), storage.go (SaveSnap). */
   private *save(): Process {
-    const { backend, syncer } = this.parts;
+    const { backend, syncer, wal } = this.parts;
     yield* backend.commitNow();
-    for (let i = 0; i < SNAPSHOT_SYNCS; i++) yield* syncer.sync(0);
+    // The snapshot's file is synced first, and then its record in the WAL.
+    yield* syncer.sync(0);
+    yield* wait<void>((done) => wal.save(WAL_RECORD_OVERHEAD_BYTES, 1, done));
   }
 
   /** As in etcd, a compaction that is skipped is not made up for: the log keeps growing until the next one is due. */

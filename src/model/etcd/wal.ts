@@ -40,6 +40,8 @@ export class Wal {
   private syncsLeft = 0;
   /** The size of the current file. */
   private fileBytes = 0;
+  /** A batch that came while another was being saved. Only the Ready loop and the apply loop save, so there is at most one. */
+  private waiting: (() => void) | undefined = undefined;
   private readonly onEncoded = (): void => {
     const { simulator, program, config, syncer } = this.parts;
     this.startedUs = simulator.nowUs;
@@ -57,8 +59,14 @@ export class Wal {
     const { metrics, simulator } = this.parts;
     metrics.walFsync.observe((simulator.nowUs - this.startedUs) / 1e6);
     this.bytes = 0;
-    if (--this.syncsLeft > 0) this.onEncoded();
-    else this.saved();
+    if (--this.syncsLeft > 0) {
+      this.onEncoded();
+      return;
+    }
+    const { saved, waiting } = this;
+    this.waiting = undefined;
+    waiting?.();
+    saved();
   };
 
   constructor(parts: WalParts) {
@@ -67,15 +75,19 @@ export class Wal {
     this.countsTwice = ETCD_RELEASES[parts.config.version].countsWalBytesTwice;
   }
 
-  /** Writes a batch, then calls `saved`; with `sync` the batch is durable by then. Do not call `save` again before that. */
-  save(bytes: number, sync: boolean, saved: () => void): void {
+  /** Writes a batch, then calls `saved`; unless `syncs` is 0, the batch is durable by then. */
+  save(bytes: number, syncs: number, saved: () => void): void {
+    if (this.syncsLeft > 0) {
+      this.waiting = () => this.save(bytes, syncs, saved);
+      return;
+    }
     const { metrics, program, config } = this.parts;
     metrics.walWriteBytes.value += this.countsTwice ? 2 * bytes : bytes;
     this.fileBytes += bytes;
-    this.syncsLeft = Number(sync);
+    this.syncsLeft = syncs;
     if (this.fileBytes >= NEW_FILE.afterBytes) {
       this.fileBytes = 0;
-      this.syncsLeft = NEW_FILE.syncs;
+      this.syncsLeft = Math.max(syncs, NEW_FILE.syncs);
     }
     if (this.syncsLeft === 0) {
       saved();

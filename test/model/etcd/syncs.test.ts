@@ -86,3 +86,13 @@ test('a member that saves a snapshot applies nothing for four syncs', () => {
   cluster.call(client, put('key'));
   expect(syncsUntil(() => member.appliedIndex > snapshotter.snapshotIndex)).toBe(4);
 });
+
+test('a follower applies a snapshot nine syncs after it has arrived', () => {
+  const { cluster, leader, laggard, reconnect, slowDown, syncsUntil } = withLaggard();
+  slowDown(laggard);
+  reconnect();
+  const sentBytes = leader.metrics.peerSentBytes.of('m3');
+  const before = sentBytes.value;
+  cluster.runUntil(() => sentBytes.value > before + 10_000);
+  expect(syncsUntil(() => laggard.appliedIndex === leader.appliedIndex)).toBe(9);
+});

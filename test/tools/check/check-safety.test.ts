@@ -119,8 +119,8 @@ test('checkSafety rejects invalid options', async () => {
 describe('members that never sync their WAL', () => {
   const { save } = Wal.prototype;
   const neverSync = () =>
-    vi.spyOn(Wal.prototype, 'save').mockImplementation(function (this: Wal, bytes, _sync, saved) {
-      save.call(this, bytes, false, saved);
+    vi.spyOn(Wal.prototype, 'save').mockImplementation(function (this: Wal, bytes, _syncs, saved) {
+      save.call(this, bytes, 0, saved);
     });
   afterEach(() => vi.restoreAllMocks());
 
