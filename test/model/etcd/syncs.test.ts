@@ -96,3 +96,15 @@ test('a follower applies a snapshot nine syncs after it has arrived', () => {
   cluster.runUntil(() => sentBytes.value > before + 10_000);
   expect(syncsUntil(() => laggard.appliedIndex === leader.appliedIndex)).toBe(9);
 });
+
+test('a leader sends no snapshot while its backend is locked', () => {
+  const { cluster, leader, laggard, reconnect } = withLaggard();
+  const { backend } = leader.process!.parts;
+  backend.hold(() => {});
+  reconnect();
+  cluster.runFor(3e6);
+  expect(laggard.appliedIndex).toBeLessThan(leader.appliedIndex);
+  backend.release();
+  cluster.runFor(1e6);
+  expect(laggard.appliedIndex).toBe(leader.appliedIndex);
+});
