@@ -108,3 +108,16 @@ test('a leader sends no snapshot while its backend is locked', () => {
   cluster.runFor(1e6);
   expect(laggard.appliedIndex).toBe(leader.appliedIndex);
 });
+
+test.each([
+  ['3.6', 'something', 2, 4],
+  ['3.6', 'nothing', 1, 2],
+  ['3.4.23', 'something', 2, 2],
+] as const)('in etcd %s, a small compaction that deletes %s commits at once', (version, _, versions, syncs) => {
+  const { cluster, client, leader, slowDown, syncsUntil } = atRest({ members: 1, version });
+  if (versions === 2) cluster.call(client, put('key'));
+  cluster.runFor(1e6);
+  slowDown(leader);
+  cluster.call(client, { kind: 'compact', revision: leader.store!.revision });
+  expect(syncsUntil(() => !leader.process!.parts.backend.locked)).toBe(syncs);
+});

@@ -8,7 +8,7 @@ const PAUSE_US = 10_000;
 
 export interface CompactorParts
   extends Pick<ProcessContext, 'simulator' | 'program' | 'config' | 'decisions' | 'metrics' | 'file'> {
-  readonly backend: Pick<Backend, 'hold' | 'commitHeld' | 'release'>;
+  readonly backend: Pick<Backend, 'whenFree' | 'hold' | 'commitHeld' | 'commitNow' | 'release'>;
 }
 
 /**
@@ -32,15 +32,16 @@ export class Compactor {
     this.parts = parts;
   }
 
-  /** Starts unless it runs already. Call it when the file may have an unfinished compaction. */
+  /** Call it when the file may have a new, unfinished compaction. */
   start(): void {
-    if (this.isRunning || !this.parts.file.isCompacting) return;
+    const { file, backend } = this.parts;
+    if (!file.isCompacting) return;
+    // The compaction's revision is committed first, so that a restart can resume it. Source: mvcc/kvstore.go (updateCompactRev).
+    spawn(backend.commitNow());
+    if (this.isRunning) return;
     this.isRunning = true;
-    const { simulator, metrics } = this.parts;
-    const startUs = simulator.nowUs;
     spawn(this.run(), () => {
       this.isRunning = false;
-      metrics.compactionMs.observe((simulator.nowUs - startUs) / 1000);
       const { waiting } = this;
       this.waiting = [];
       for (const done of waiting) done();
@@ -54,9 +55,13 @@ export class Compactor {
   }
 
   private *run(): Process {
-    const { simulator, program, config, decisions, file, backend } = this.parts;
-    const hasTicker = ETCD_RELEASES[config.version].compactsByTickerIn.includes(patchOf(config));
-    let nextBatchUs = simulator.nowUs;
+    const { simulator, program, config, decisions, metrics, file, backend } = this.parts;
+    const release = ETCD_RELEASES[config.version];
+    const hasTicker = release.compactsByTickerIn.includes(patchOf(config));
+    const commitsDeletions = patchOf(config) >= release.commitsRevocationsSince;
+    yield* wait<void>((done) => backend.whenFree(done));
+    const startUs = simulator.nowUs;
+    let nextBatchUs = startUs;
     while (file.isCompacting) {
       yield* wait<void>((done) => backend.hold(done));
       // During that wait, a snapshot may have replaced the file with one that has no compaction left.
@@ -64,10 +69,13 @@ export class Compactor {
         backend.release();
         continue;
       }
+      const versionsBefore = file.versions;
       const step = file.sweep(decisions.limits.compactedVersions);
+      const hasDeleted = file.versions < versionsBefore;
       yield* wait<void>((done) => program.run(config.cpu.compactUs * step.scanned, done, undefined));
-      // The last batch is committed with whatever comes next.
-      if (!step.isOver) yield* wait<void>((done) => backend.commitHeld(step.rewrittenPages, done));
+      // Unless its deletions force a commit, the last batch is committed with whatever comes next.
+      const isCommitted = !step.isOver || (commitsDeletions && hasDeleted);
+      if (isCommitted) yield* wait<void>((done) => backend.commitHeld(step.rewrittenPages, done));
       backend.release();
       if (step.isOver) continue;
       // Some releases pace batches with a ticker instead of a sleep. After a slow batch its tick is already due, so
@@ -76,5 +84,6 @@ export class Compactor {
       yield* sleep(simulator, nextBatchUs - simulator.nowUs);
       yield* wait<void>((done) => program.run(0, done, undefined));
     }
+    metrics.compactionMs.observe((simulator.nowUs - startUs) / 1000);
   }
 }
