@@ -13,12 +13,12 @@ function proposals() {
   const context = processContext();
   const raft = {
     lead: IDS[1] as MemberId,
-    commitIndex: 0,
     propose: (proposal: unknown) => {
       submitted.push(proposal as Proposal);
       return answer.error;
     },
   };
+  const applier = { appliedIndex: 0, committedIndex: 0 };
   const connection = { sinceUs: 0 };
   const submitted: Proposal[] = [];
   const ends: Outcome[] = [];
@@ -27,14 +27,14 @@ function proposals() {
     ...context,
     raft,
     driver: { kick: () => {} },
-    applier: { appliedIndex: 0 },
+    applier,
     peers: { connectedSince: (_leader, sinceUs) => connection.sinceUs <= sinceUs },
   });
   const propose = (revision: number, { bytes = 10, deadlineUs = NEVER } = {}): number =>
     part.propose({ kind: 'compact', revision }, bytes, deadlineUs, (outcome) => ends.push(outcome));
   const revisions = (): number[] =>
     submitted.map(({ command }) => (command.kind === 'compact' ? command.revision : -1));
-  return { ...context, raft, connection, answer, part, propose, revisions, ends };
+  return { ...context, raft, applier, connection, answer, part, propose, revisions, ends };
 }
 
 describe('proposals', () => {
@@ -63,11 +63,11 @@ describe('proposals', () => {
   });
 
   test('are rejected if they are too large, if the apply lags behind, or if raft drops them', () => {
-    const { raft, answer, propose, ends } = proposals();
+    const { applier, answer, propose, ends } = proposals();
     expect(propose(1, { bytes: 2 ** 21 })).toBe(0);
-    raft.commitIndex = 5001;
+    applier.committedIndex = 5001;
     expect(propose(1)).toBe(0);
-    raft.commitIndex = 5000;
+    applier.committedIndex = 5000;
     answer.error = 'raft proposal dropped';
     expect(propose(1)).toBe(1);
     expect(ends).toEqual([ETCD_ERRORS.requestTooLarge, ETCD_ERRORS.tooManyRequests, ETCD_ERRORS.proposalDropped]);
