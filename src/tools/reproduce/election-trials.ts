@@ -145,6 +145,7 @@ export class ElectionTrials {
       publish: {},
     });
     const driver = new RaftDriver({
+      metrics,
       simulator,
       program,
       config,
