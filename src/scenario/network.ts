@@ -123,7 +123,7 @@ export const NETWORK = {
   clients: map('the hosts of all clients', INTERFACE, { optional: 'no delays' }),
   hosts: declareKey({
     type: 'names',
-    of: map('a host', { ...INTERFACE, zone: name('one of zones.rtt', { optional: 'none' }) }),
+    of: map('a host', { ...INTERFACE, zone: name('its zone in network.zones', { optional: 'none' }) }),
   })(
     "individual hosts by name, such as m1 or client1; a host's egress replaces the whole egress of members or clients",
     { optional: 'none' },

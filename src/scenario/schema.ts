@@ -56,7 +56,7 @@ const FAULT = {
 export const FAULT_KEYS = Object.keys(FAULT);
 
 const SECTIONS = {
-  name: name("the scenario's name: its file name without the extension"),
+  name: name("the scenario's name; by convention, its file name without the extension"),
   description: declareKey({ type: 'text' })('the question that the scenario asks, and what you expect', {
     optional: 'none',
   }),
