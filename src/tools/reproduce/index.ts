@@ -3,6 +3,7 @@ import { apiserverInit } from './suites/apiserver-init.js';
 import { availsim } from './suites/availsim.js';
 import { clientv3 } from './suites/clientv3.js';
 import { crossover } from './suites/crossover.js';
+import { disks } from './suites/disks.js';
 import { failures } from './suites/failures.js';
 import { kubernetes } from './suites/kubernetes.js';
 import { kubernetes134 } from './suites/kubernetes-1-34.js';
@@ -62,5 +63,6 @@ export const suites: readonly AnySuite[] = [
   raftPaper,
   availsim,
   packetLoss,
+  disks,
   links,
 ];

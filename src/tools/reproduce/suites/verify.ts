@@ -37,10 +37,11 @@ const WERE_COLD = ['sequential', 'open-loop', 'closed-loop'];
  *
  * @param calibrated the names of the trials that count as calibration
  */
-export function verifiedRows(file: string, calibrated: readonly string[]): Pick<Suite, 'runs' | 'figures'> {
+export function verifiedRows(file: string, calibrated: readonly string[] | 'all'): Pick<Suite, 'runs' | 'figures'> {
   const stored: readonly Partial<StoredTrial>[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8'));
   const trials = stored.filter((each): each is StoredTrial => each.values !== undefined);
-  const all = trials.map((trial) => rowsOf(trial, calibrated.includes(trial.name) ? 'calibration' : 'validation'));
+  const isCalibration = ({ name }: StoredTrial): boolean => calibrated === 'all' || calibrated.includes(name);
+  const all = trials.map((trial) => rowsOf(trial, isCalibration(trial) ? 'calibration' : 'validation'));
   return { runs: all.map(({ runs }) => runs), figures: all.flatMap(({ figures }) => figures) };
 }
 

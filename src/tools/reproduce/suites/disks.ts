@@ -1,0 +1,18 @@
+/*
+ * Compares the simulation with *trials* of slow and failing disks: runs of a scenario on real etcd, recorded as `etcdsim verify` makes
+ * them. `verifiedRows` turns each recorded metric into one comparison.
+ */
+
+import type { Suite } from '../suite.js';
+import { verifiedRows } from './verify.js';
+
+/** Each of these trials has led to a correction of the model, so all count as calibration. */
+const SYNCS = verifiedRows('disks/syncs.json', 'all');
+
+/** Source: measurements/disks/syncs.json. */
+export const disks: Suite = {
+  name: 'disks',
+  summary: 'slow and failing disks at leaders and followers, also during snapshots, compactions and a new WAL file',
+  ...SYNCS,
+  notes: ['Each measured value is one trial, judged as etcdsim verify does: against 40 runs.'],
+};
