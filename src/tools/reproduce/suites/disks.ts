@@ -8,11 +8,14 @@ import { verifiedRows } from './verify.js';
 
 /** Each of these trials has led to a correction of the model, so all count as calibration. */
 const SYNCS = verifiedRows('disks/syncs.json', 'all');
+/** These were drawn, predicted and measured after those corrections. */
+const DRAWN = verifiedRows('predictions/disks.json', []);
 
-/** Source: measurements/disks/syncs.json. */
+/** Source: measurements/disks/syncs.json, and `node scripts/random-scenarios.mjs --disks`. */
 export const disks: Suite = {
   name: 'disks',
   summary: 'slow and failing disks at leaders and followers, also during snapshots, compactions and a new WAL file',
-  ...SYNCS,
+  runs: [...DRAWN.runs, ...SYNCS.runs],
+  figures: [...DRAWN.figures, ...SYNCS.figures],
   notes: ['Each measured value is one trial, judged as etcdsim verify does: against 40 runs.'],
 };
