@@ -121,3 +121,14 @@ test.each([
   cluster.call(client, { kind: 'compact', revision: leader.store!.revision });
   expect(syncsUntil(() => !leader.process!.parts.backend.locked)).toBe(syncs);
 });
+
+test('repeated compactions of one revision are applied together, since etcd refuses them without a commit', () => {
+  const { cluster, client, leader, slowDown, syncsUntil } = atRest({ members: 1, raft: { 'backend-batch-limit': 1 } });
+  const compaction = { kind: 'compact', revision: leader.store!.revision } as const;
+  cluster.call(client, compaction);
+  cluster.runFor(1e6);
+  slowDown(leader);
+  const calls = Array.from({ length: 10 }, () => cluster.send(client, compaction));
+  // The first may have a batch of its own, with one sync for the WAL and two for the commit.
+  expect(syncsUntil(() => calls.every(({ outcome }) => outcome !== undefined))).toBeLessThanOrEqual(3);
+});
