@@ -16,7 +16,7 @@ export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'co
   readonly raw: RawNode;
   readonly store: MvccStore;
   readonly lessor: Lessor;
-  readonly applier: Pick<Applier, 'appliedIndex' | 'alarms' | 'betweenBatches'>;
+  readonly applier: Pick<Applier, 'appliedIndex' | 'appliedTerm' | 'alarms' | 'betweenBatches'>;
   readonly backend: Pick<Backend, 'commitNow'>;
   readonly syncer: Syncer;
   readonly wal: Wal;
@@ -86,10 +86,8 @@ export class Snapshotter {
    * since then would be missing from the stored configuration. etcd: createMergedSnapshotMessage.
    */
   withCurrentState(message: Message): Message {
-    const { applier, raw } = this.parts;
-    const index = applier.appliedIndex;
-    const term = raw.raft.log.termOrZero(index);
-    if (message.snapshot === undefined || term === 0 || index < message.snapshot.index) return message;
+    const { appliedIndex: index, appliedTerm: term } = this.parts.applier;
+    if (message.snapshot === undefined || index < message.snapshot.index) return message;
     if (index === message.snapshot.index && message.snapshot.data !== undefined) return message;
     return { ...message, snapshot: { index, term, ...this.state() } };
   }

@@ -2,8 +2,9 @@
  * Counts the syncs that a member makes on its rarer paths. Its disk is so slow that a duration shows their number. The counts are
  * those of etcd's source, and measurements/disks/ has a trial on real etcd for each.
  */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Member } from '../../../src/model/etcd/index.js';
+import type { Message } from '../../../src/model/raft/types.js';
 import { put, type Setting, TestCluster } from './cluster-fixture.js';
 
 const SYNC_US = 200_000;
@@ -131,4 +132,13 @@ test('repeated compactions of one revision are applied together, since etcd refu
   const calls = Array.from({ length: 10 }, () => cluster.send(client, compaction));
   // The first may have a batch of its own, with one sync for the WAL and two for the commit.
   expect(syncsUntil(() => calls.every(({ outcome }) => outcome !== undefined))).toBeLessThanOrEqual(3);
+});
+
+test("a snapshot that had to wait has the sender's data, even if Raft has forgotten the applied entry meanwhile", () => {
+  const { leader } = withLaggard();
+  const { snapshotter, driver, applier } = leader.process!.parts;
+  vi.spyOn(driver.raw.raft.log, 'termOrZero').mockReturnValue(0);
+  const withoutData = { snapshot: { index: applier.appliedIndex - 1, term: 1 } } as Message;
+  const { snapshot } = snapshotter.withCurrentState(withoutData);
+  expect(snapshot).toMatchObject({ index: applier.appliedIndex, term: driver.raw.term, data: expect.anything() });
 });
