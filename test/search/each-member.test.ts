@@ -39,6 +39,11 @@ test('a violation of Every Member Serves names the kind of request that was not 
   expect(violation?.text).toMatch(/^m\d has served no lease renewal, no renewal on a stream in 30 s/);
 });
 
+test.each([3, 5, 7])('the repeated requests do not overload %d members that sync slowly and often', (voters) => {
+  const settings = { voters, fsyncMs: 60, backendBatchLimit: 1, snapshotCount: 1, requestTimeoutMs: 800 };
+  expect(runSchedule(members([], settings)).violation).toBeUndefined();
+});
+
 test('a learner is required to serve only range and status requests', () => {
   const options = { promote: false } as never;
   const learner = members([{ kind: 'fault', atMs: 0, action: 'add-learner', target: 'm4', forMs: 0, options }], {

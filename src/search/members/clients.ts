@@ -168,12 +168,22 @@ export class CheckClients {
     });
   }
 
-  /** Makes one call after another, with a short pause, until `isDone` accepts an outcome. */
+  /**
+   * Makes one call after another, with a short pause, until `isDone` accepts an outcome.
+   *
+   * After a call has timed out, the next one gets twice as long. A member applies a write even if its caller has left, so with a fixed
+   * timeout the repetitions alone can overload a member with a slow disk, which then looks stuck.
+   */
   repeatUntil(client: EtcdClient, newRequest: () => Request, isDone: (outcome: Outcome) => boolean): void {
-    const again = (): void =>
-      this.call(client, newRequest(), (outcome) => {
-        if (!isDone(outcome)) this.retry(again);
-      });
+    let { timeoutUs } = client;
+    const ended = (outcome: Outcome): void => {
+      if (outcome.kind === 'error' && outcome.code === 'DeadlineExceeded') timeoutUs *= 2;
+      if (!isDone(outcome)) this.retry(again);
+    };
+    const again = (): void => {
+      const request = newRequest();
+      client.request(request, this.record(client, request, ended), timeoutUs);
+    };
     again();
   }
 
