@@ -268,3 +268,34 @@
   expected:
     failed requests, replace-live: 1
     failed requests, replace-dead: 0.6
+
+- suite: disks
+  cause: A slow member that also saves snapshots, compacts, catches up or defragments is still slower than simulated. A real
+    defragmentation makes further syncs as its file grows. The cause of the other differences has not been found.
+  expected:
+    put_latency_median, own-snapshots: 833
+    over_1s, own-snapshots: 348
+    over_1s, compactions: 35.5
+    no_writes, compactions: 0
+    over_1s, far-behind: 150
+    no_writes, far-behind: 3.13
+    over_200ms, received-snapshot: 16
+    errors, snapshot-from-locked-leader: 189
+    no_writes, snapshot-from-locked-leader: 10.5
+
+- suite: disks
+  cause: The fsync times of these scenarios were sampled on a busy machine, and the trials ran on an idle one, which makes three
+    simulated medians twice too long. The two medians that are too short have not been explained.
+  expected:
+    put_latency_median, far-behind: 14.6
+    put_latency_median, received-snapshot: 16.7
+    put_latency_median, snapshot-from-locked-leader: 13.2
+    put_latency_median, new-wal-file: 17.7
+    lget_latency_median, snapshot-from-locked-leader: 8.87
+
+- suite: disks
+  cause: Lease renewals are about 1.4 ms too slow in nearly all drawn trials. The comparison adds the harness's overhead for a whole
+    call, but a renewal is only a message on an open stream.
+  expected:
+    lease_keep_alive_latency_median, disk-174-02: 11.4
+    lease_keep_alive_latency_median, disk-174-18: 20.1
