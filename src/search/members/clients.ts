@@ -27,6 +27,11 @@ const LEASE_TTLS = 2;
 const PUT_GET_ROUNDS = 5;
 const IDLE_TTL_SEC = 6;
 const RETRY_PAUSE_US = 100_000;
+/**
+ * A member applies a write even if its caller has left. If calls with a shorter timeout are repeated, they alone can overload a member
+ * with a slow disk, which then looks stuck.
+ */
+const MIN_REPEATED_TIMEOUT_US = 2_000_000;
 /** The range that holds the keys k0, k1, ... */
 const ALL_KEYS = { key: 'k', rangeEnd: 'l' };
 
@@ -168,16 +173,11 @@ export class CheckClients {
     });
   }
 
-  /**
-   * Makes one call after another, with a short pause, until `isDone` accepts an outcome.
-   *
-   * After a call has timed out, the next one gets twice as long. A member applies a write even if its caller has left, so with a fixed
-   * timeout the repetitions alone can overload a member with a slow disk, which then looks stuck.
-   */
+  /** Makes one call after another, with a short pause, until `isDone` accepts an outcome. */
   repeatUntil(client: EtcdClient, newRequest: () => Request, isDone: (outcome: Outcome) => boolean): void {
-    let { timeoutUs } = client;
+    // A timeout of 0 means that calls have no deadline.
+    const timeoutUs = client.timeoutUs && Math.max(client.timeoutUs, MIN_REPEATED_TIMEOUT_US);
     const ended = (outcome: Outcome): void => {
-      if (outcome.kind === 'error' && outcome.code === 'DeadlineExceeded') timeoutUs *= 2;
       if (!isDone(outcome)) this.retry(again);
     };
     const again = (): void => {
