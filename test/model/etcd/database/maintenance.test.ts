@@ -93,7 +93,8 @@ test('a member keeps working if a snapshot replaces its database while a compact
   // A defragmentation takes the locks while the laggard opens the snapshot.
   restart();
   expect(cluster.runUntil(() => leader.metrics.snapshotsSent.of('m3').value > 0)).toBe(true);
-  cluster.runFor(2 * SECOND_US);
+  // Its syncs before the opening take over 2 s.
+  cluster.runFor(4 * SECOND_US);
   expect(laggard.database.isCompacting).toBe(true);
   let isDefragmented = false;
   laggard.maintenance!.defragment(() => {
