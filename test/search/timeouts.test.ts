@@ -70,10 +70,10 @@ describe('with a fixed delay', () => {
 
   test('shrinking does not trade a real violation for one that a short timeout causes', async () => {
     const mutant = mutantNamed('forwarded-renewals-ignored');
-    const schedule = idle({ delayMs: 500, electionTicks: 20, requestTimeoutMs: 6000 });
+    const schedule = idle({ delayMs: 150, requestTimeoutMs: 1800 });
     const violation = runSchedule(schedule, { mutant }).violation!;
     const shrinker = new Shrinker({ level: 'members', run: 1, schedule, violation }, { mutant });
-    const hasty = idle({ delayMs: 500, electionTicks: 20, requestTimeoutMs: 2000 });
+    const hasty = idle({ delayMs: 150, requestTimeoutMs: 600 });
     expect(runSchedule(hasty).violation?.property).toBe(violation.property);
     await shrinker.attempt(hasty);
     expect(shrinker.current).toBe(schedule);

@@ -28,10 +28,10 @@ const PUT_GET_ROUNDS = 5;
 const IDLE_TTL_SEC = 6;
 const RETRY_PAUSE_US = 100_000;
 /**
- * A member applies a write even if its caller has left. If calls with a shorter timeout are repeated, they alone can overload a member
- * with a slow disk, which then looks stuck.
+ * A repeated request waits at least as long as this many syncs. A member applies a write even if its caller has left, so quicker
+ * repetitions can overload a member that commits and saves snapshots often, which then looks stuck.
  */
-const MIN_REPEATED_TIMEOUT_US = 2_000_000;
+const SYNCS_PER_REPETITION = 32;
 /** The range that holds the keys k0, k1, ... */
 const ALL_KEYS = { key: 'k', rangeEnd: 'l' };
 
@@ -55,6 +55,7 @@ export class CheckClients {
   private readonly directPrograms = new Map<Member, ClientProgram>();
   private readonly names = new Map<EtcdClient, string>();
   private readonly log: ReplayedLog;
+  private readonly minRepetitionUs: number;
   /** By key: the last acknowledged put. */
   private readonly lastPuts = new Map<string, { readonly revision: number; readonly text: string }>();
   private readonly grantedLeaseIds: number[] = [];
@@ -63,7 +64,8 @@ export class CheckClients {
   private leaseCount = 0;
   private newestRevision = 1;
 
-  constructor(cluster: Cluster, log: ReplayedLog) {
+  constructor(cluster: Cluster, log: ReplayedLog, fsyncMs: number) {
+    this.minRepetitionUs = Math.round(SYNCS_PER_REPETITION * fsyncMs * 1000);
     this.simulator = cluster.simulator;
     this.cluster = cluster;
     this.clients = cluster.programs.map((program) => program.newClient('c'));
@@ -176,7 +178,7 @@ export class CheckClients {
   /** Makes one call after another, with a short pause, until `isDone` accepts an outcome. */
   repeatUntil(client: EtcdClient, newRequest: () => Request, isDone: (outcome: Outcome) => boolean): void {
     // A timeout of 0 means that calls have no deadline.
-    const timeoutUs = client.timeoutUs && Math.max(client.timeoutUs, MIN_REPEATED_TIMEOUT_US);
+    const timeoutUs = client.timeoutUs && Math.max(client.timeoutUs, this.minRepetitionUs);
     const ended = (outcome: Outcome): void => {
       if (!isDone(outcome)) this.retry(again);
     };
