@@ -74,7 +74,8 @@ describe('seeded bugs', () => {
     expect(counterexampleLines(counterexample).join(' ')).toMatch(/snapshot-count \d.* installs a snapshot/);
     const labels = [...spaceTimeSvg(replayed).matchAll(/<text x="\d+" y="(\d+)"[^>]*>([^<]*)/g)];
     const firstScreen = labels.flatMap(([, y, text]) => (Number(y) < 850 ? text : []));
-    expect(firstScreen.join()).toMatch(/violated: Watch Reliable.*installs a snapshot.*watch w/);
+    expect(firstScreen.join()).toMatch(/violated: Watch Reliable.*installs a snapshot/);
+    expect(firstScreen.join()).toMatch(/watch w\d: created/);
   });
 
   // A mutant that is wrongly labelled equivalent may fail only after thousands of runs, so ETCDSIM_ALL_TESTS runs the whole default search.
