@@ -114,3 +114,18 @@ test.each(['[m1]', '[m2]'])('a transfer to a member that is cut off has failed, 
   expect(text).toContain('the leadership transfer to m3 failed: "etcdserver: request timed out');
   expect(text).not.toContain('all along');
 });
+
+test('faults that lose the quorum together stay causes, even if one of them is as bad alone with some seed', () => {
+  const faults = [
+    'at: 3500ms, target: leader, for: 3s, action: pause',
+    'at: 1800ms, target: m2, for: 3s, action: crash',
+    'at: 3000ms, target: m3, for: 1s, action: crash',
+  ];
+  const { text } = explained(faults, {
+    network: '{}',
+    'cluster.raft.heartbeat-interval': '200ms',
+    'workload.rate': '15/s',
+    'stop.after': '9s',
+  });
+  expect(text).toMatch(/m2's crash .* caused the outage together/);
+});
