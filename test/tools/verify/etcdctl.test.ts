@@ -44,14 +44,14 @@ describe('while a member hangs', TAGS, () => {
     const file = join(emptyFolder(), 'backup.db');
     const resume = member.pause();
     const patient = Promise.all([etcdctl(member, 'snapshot', 'save', file), etcdctl(member, 'defrag', PATIENT)]);
-    await Promise.all([
+    const impatient = Promise.all([
       expect(etcdctl(member, 'defrag')).rejects.toThrow(/deadline exceeded/),
       expect(etcdctl(member, 'member', 'list')).rejects.toThrow(/deadline exceeded/),
-      expect(etcdctl(leader, 'move-leader', hexId(member))).rejects.toThrow(/deadline exceeded/),
+      // The leader is told etcdctl's deadline, so either of them may be the first to notice it.
+      expect(etcdctl(leader, 'move-leader', hexId(member))).rejects.toThrow(/deadline exceeded|transfer took too long/),
       sleep(HANG_MS),
     ]);
-    resume();
-    await patient;
+    await Promise.all([impatient.finally(resume), patient]);
     expect(statSync(file).size).toBeGreaterThan(0);
   });
 
