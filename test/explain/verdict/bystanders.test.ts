@@ -11,6 +11,7 @@ network: { members: { egress: { delay: 2ms } } }
 workload: { kind: open-loop, operations: put, rate: 30/s, timeout: 1s }
 stop: { after: 20s }
 `;
+const THROUGH_M3 = { 'client.endpoints': '[m3]', 'stop.after': '15s' };
 const MIXED = { workload: '{ kind: open-loop, operations: { put: 2, lget: 1 }, rate: 40/s, timeout: 2s }' };
 
 function explained(faults: readonly string[], set: Readonly<Record<string, string>> = {}) {
@@ -27,6 +28,20 @@ test.each([2, 3, 10, 11, 13, 18, 19, 104])(
     const { text, effects } = explained(faults, { seed: String(seed) });
     expect(effects).toBe('cause none');
     expect(text).toMatch(/The compaction \(.*?\) (made little or no difference|is harmless)/);
+  },
+);
+
+test('a finished compaction is not blamed for a rare damage of packet loss', () => {
+  const faults = ['at: 2s, action: compact, target: m3', 'at: 5s, action: packet-loss, target: m2, ratio: 17%'];
+  const { effects } = explained(faults, { ...THROUGH_M3, 'cluster.leader': 'm2', seed: '16' });
+  expect(effects).toBe('none cause');
+});
+
+test.each([1, 3, 5])(
+  'a finished transfer that exposes the leader to packet loss is a joint cause, with seed %i',
+  (seed) => {
+    const faults = ['at: 2s, action: move-leader, target: m2', 'at: 5s, action: packet-loss, target: m2, ratio: 14%'];
+    expect(explained(faults, { ...THROUGH_M3, seed: String(seed) }).effects).toBe('joint joint');
   },
 );
 
@@ -121,11 +136,12 @@ test('faults that lose the quorum together stay causes, even if one of them is a
     'at: 1800ms, target: m2, for: 3s, action: crash',
     'at: 3000ms, target: m3, for: 1s, action: crash',
   ];
-  const { text } = explained(faults, {
+  const { text, effects } = explained(faults, {
     network: '{}',
     'cluster.raft.heartbeat-interval': '200ms',
     'workload.rate': '15/s',
     'stop.after': '9s',
   });
   expect(text).toMatch(/m2's crash .* caused the outage together/);
+  expect(effects).not.toContain('none');
 });
