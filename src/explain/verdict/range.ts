@@ -10,9 +10,10 @@ import type { VerdictMetric } from './answer.js';
 export function rangeText(values: readonly (number | undefined)[], headline: VerdictMetric): string {
   const known = values.filter((value) => value !== undefined);
   const runs = counted(values.length, 'run');
-  if (known.length === 0) return `It did not get there in ${values.length === 1 ? 'the only run' : `any of ${runs}`}.`;
+  if (known.length === 0)
+    return `There is no exact value for ${values.length === 1 ? 'the only run' : `any of ${runs}`}.`;
   if (known.length < values.length) {
-    return `It did not get there in ${countWord(values.length - known.length)} of ${runs}.`;
+    return `There is no exact value for ${countWord(values.length - known.length)} of ${runs}.`;
   }
   return `${spreadText(known, headline) ?? 'the same'} in ${runs}`;
 }
