@@ -15,7 +15,8 @@ export interface Edit {
  * It also repairs settings that the change invalidates: a fault whose member is gone targets a follower instead.
  */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
-  let changed = text;
+  // New lines end in LF, so the old ones must too.
+  let changed = text.replaceAll('\r\n', '\n');
   for (const { path: written, value } of edits) {
     const path = parsePath(written);
     if (path === undefined) throw new Error(`expected a path, found "${written}"`);

@@ -96,3 +96,9 @@ test.each(['hello', 'leader-crash', 'network-technologies', 'balancer-stale-pin'
     }
   },
 );
+
+test('a scenario with the line ends of Windows is edited like any other', () => {
+  const text = 'name: a\ncluster:\n  members: 3\n';
+  const edits = [{ path: 'cluster.leader', value: 'm2' }];
+  expect(applyEdits(text.replaceAll('\n', '\r\n'), edits)).toBe(applyEdits(text, edits));
+});
