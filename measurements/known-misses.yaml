@@ -285,7 +285,7 @@
 
 - suite: disks
   cause: The fsync times of these scenarios were sampled on a busy machine, and the trials ran on an idle one, which makes three
-    simulated medians twice too long. The two medians that are too short have not been explained.
+    simulated medians about twice as long. The two medians that are too short have not been explained.
   expected:
     put_latency_median, far-behind: 14.6
     put_latency_median, received-snapshot: 16.7
