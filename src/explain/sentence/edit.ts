@@ -15,6 +15,11 @@ export interface Edit {
  * It also repairs settings that the change invalidates: a fault whose member is gone targets a follower instead.
  */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
+  return mended(withEdits(text, edits));
+}
+
+/** Makes exactly these changes, even if the scenario is invalid afterwards. */
+export function withEdits(text: string, edits: readonly Edit[]): string {
   // New lines end in LF, so the old ones must too.
   let changed = text.replaceAll('\r\n', '\n');
   for (const { path: written, value } of edits) {
@@ -22,5 +27,5 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
     if (path === undefined) throw new Error(`expected a path, found "${written}"`);
     changed = value === undefined ? withoutValue(changed, path) : withWritten(changed, path, value);
   }
-  return mended(changed);
+  return changed;
 }

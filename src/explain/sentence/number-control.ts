@@ -58,7 +58,9 @@ interface CountSetting extends NumberSetting {
 export function countControl(setting: CountSetting): Control {
   const { id, label, value, unit = '', text = numberText(value, unit), finest = 1, min = 0, max = 1e6, edit } = setting;
   const { isWhole = false } = setting;
-  const input = { kind: 'number', value, min, max, step: stepOf(value, finest), unit, isWhole, edit } as const;
+  // A typed value may lie outside the range for dragging.
+  const range = { min: Math.min(min, value), max: Math.max(max, value) };
+  const input = { kind: 'number', value, ...range, step: stepOf(value, finest), unit, isWhole, edit } as const;
   return { id, label, text, input };
 }
 

@@ -7,10 +7,11 @@
  * Example: in a control that shows ms, `1s` is 1000, and `7,5` is refused because of its comma.
  */
 
+import type { ScenarioError } from '../../scenario/index.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 import { readScenario } from '../read-scenario.js';
 import type { Control, NumberInput } from './control.js';
-import { applyEdits } from './edit.js';
+import { applyEdits, withEdits } from './edit.js';
 import { numberText } from './number-control.js';
 import { sentenceOf } from './sentence.js';
 
@@ -53,11 +54,14 @@ export function checkTypedNumber(
     return { problem: `Expected a whole number, found "${text.trim()}".` };
   }
 
-  const changed = readScenario(applyEdits(scenario, input.edit(typed.value)));
-  if (!changed.ok) {
-    const { path, message } = changed.errors[0]!;
-    return { problem: `The scenario would have an error: ${path && `${path}: `}${message}.` };
-  }
+  // Other settings may be repaired to fit the number. A repair of its own setting would replace or delete what was typed.
+  const edits = input.edit(typed.value);
+  const unrepaired = readScenario(withEdits(scenario, edits));
+  const isOwn = ({ path }: ScenarioError): boolean => edits.some((edit) => edit.path === path);
+  const ownError = unrepaired.ok ? undefined : unrepaired.errors.find(isOwn);
+  if (ownError !== undefined) return refusalFor(ownError);
+  const changed = readScenario(applyEdits(scenario, edits));
+  if (!changed.ok) return refusalFor(changed.errors[0]!);
 
   // A control may leave the sentence when it is back at its default.
   const sentence = sentenceOf(changed.scenario, { data: changed.document });
@@ -67,4 +71,8 @@ export function checkTypedNumber(
   if (shown === undefined || Math.abs(shown - typed.value) <= 1e-9 * typed.value) return typed;
   const [wanted, possible] = [numberText(typed.value, input.unit), numberText(result.value, result.unit)];
   return { problem: `${wanted} is not possible here. It would become ${possible}.` };
+}
+
+function refusalFor({ path, message }: ScenarioError): TypedNumber {
+  return { problem: `The scenario would have an error: ${path && `${path}: `}${message}.` };
 }

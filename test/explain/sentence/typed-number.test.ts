@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import type { NumberInput } from '../../../src/explain/sentence/control.js';
-import { applyEdits } from '../../../src/explain/sentence/edit.js';
+import { applyEdits, withEdits } from '../../../src/explain/sentence/edit.js';
+import { valueAfter } from '../../../src/explain/sentence/number-control.js';
 import { sentenceOf } from '../../../src/explain/sentence/sentence.js';
 import { checkTypedNumber, typedValue } from '../../../src/explain/sentence/typed-number.js';
 import { read, SHIPPED } from './shipped.js';
@@ -59,7 +61,22 @@ test('a number is refused if the scenario would round it', () => {
   expect(checkTypedNumber(text, delay, '7.5004')).toHaveProperty('problem');
 });
 
-test('every number in the shipped scenarios accepts its own text, and no accepted number makes a scenario invalid', {
+test.each([
+  ['balancer-lost-third', 'faults[0].for', '0'],
+  ['kubernetes-rolling-update', 'deployments', '20000'],
+])('in %s, a number for %s is refused if its setting would be deleted', (name, id, text) => {
+  const scenario = SHIPPED.get(name)!;
+  const number = numbersOf(scenario).find(({ input }) => input.edit(1).some(({ path }) => path.endsWith(id)))!;
+  expect(checkTypedNumber(scenario, number, text)).toEqual({ problem: expect.stringContaining(id) });
+});
+
+test('a step up does not lower a number that is beyond the range for dragging', () => {
+  const text = 'name: test\nworkload: { kind: open-loop, operations: put, rate: 4000/s }\nstop: { after: 1s }\n';
+  const { input } = numbersOf(text).find((number) => number.input.value === 4000)!;
+  expect(valueAfter(input, 1)).toBeGreaterThanOrEqual(4000);
+});
+
+test('every number in the shipped scenarios accepts its own text, and an accepted number is kept, in a valid scenario', {
   tags: 'long',
 }, () => {
   let accepted = 0;
@@ -70,7 +87,10 @@ test('every number in the shipped scenarios accepts its own text, and no accepte
       for (const near of [0, value + step, value + 0.5, 100 * value]) {
         const typed = checkTypedNumber(text, number, String(Number(near.toPrecision(6))));
         if ('problem' in typed) continue;
-        expect(() => read(applyEdits(text, edit(typed.value)))).not.toThrow();
+        const edits = edit(typed.value);
+        const changed = applyEdits(text, edits);
+        expect(() => read(changed)).not.toThrow();
+        expect(parse(changed), `${number.id}: ${near}`).toEqual(parse(withEdits(changed, edits)));
         accepted++;
       }
     }
