@@ -91,7 +91,8 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
 async function shortLink(atS: number): Promise<string | undefined> {
   if (content !== undefined || isPrivate(linkReach.value)) return undefined;
   const shown = shownRun()!;
-  if (place.value.kind !== 'run' && shown.question === undefined) return `${pageAddress.value}${hashOf(place.value)}`;
+  const isUnchanged = place.value.kind !== 'run' && !('draft' in place.value) && shown.question === undefined;
+  if (isUnchanged) return `${pageAddress.value}${hashOf(place.value)}`;
   const minified = (text: string): string => stringify({ ...parse(text), description: undefined, sweep: undefined });
   const packed = await packRun({
     ...shown,
