@@ -42,6 +42,15 @@ describe("a request's dialog", { tags: 'chromium' }, () => {
     expect(await titleAfterClick(page)).toBe(titleFor(tooltip));
   });
 
+  test('closes when the user goes to another page', async () => {
+    const { page } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
+    await pointAtLowestDot(page, latencyCharts(page));
+    expect(await titleAfterClick(page)).not.toBe('');
+    await page.evaluate("location.hash = '#/lessons'");
+    await page.locator('.verdict').waitFor({ state: 'detached' });
+    expect(await page.locator('dialog[open]').count()).toBe(0);
+  });
+
   test('opens from both charts of a comparison', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'compare with …' }).click();

@@ -25,6 +25,11 @@ const story = computed(() => {
   return requestStory(recording, isOfCurrentRun.value ? runRoutes.value : routesOf(recording), row);
 });
 
+// The dialog belongs to no single view, so it has to close itself when the user goes elsewhere.
+addEventListener('hashchange', () => {
+  openedRequest.value = undefined;
+});
+
 const percent = (us: number): string => `${(100 * us) / story.value!.tookUs}%`;
 
 function seeMessages(): void {
