@@ -98,6 +98,19 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(report.troubles).toEqual([]);
   });
 
+  test('follows the back and forward buttons in a saved report', async () => {
+    const { page } = await open(browser, { hash: SMALL_RUN });
+    await press(page, 'Share');
+    const report = await open(browser, { file: await saved(page, 'Save as an interactive report') });
+    await append(report.page, FAULT);
+    await says(report.page, 'm2 hangs');
+    await report.page.goBack();
+    await report.page.locator('h1', { hasText: 'm2 hangs' }).waitFor({ state: 'detached' });
+    await report.page.goForward();
+    await says(report.page, 'm2 hangs');
+    expect(await editorText(report.page)).toContain(FAULT.trimEnd());
+  });
+
   test('is kept if the editor is closed before the text has been run', async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await openEditor(page);

@@ -86,5 +86,5 @@ async function openScenario(text: string): Promise<void> {
 export function startReport(): void {
   registerPlugIns((content?.plugIns ?? []).map(({ description }) => description));
   void openFromUrl();
-  if (!content?.isOneRun) addEventListener('hashchange', openFromUrl);
+  addEventListener('hashchange', openFromUrl);
 }
