@@ -27,7 +27,7 @@ test.each([2, 3, 10, 11, 13, 18, 19, 104])(
     const faults = ['at: 2s, action: packet-loss, target: m1, ratio: 17%', 'at: 6s, action: compact, target: m2'];
     const { text, effects } = explained(faults, { seed: String(seed) });
     expect(effects).toBe('cause none');
-    expect(text).toMatch(/The compaction \(.*?\) (made little or no difference|is harmless)/);
+    expect(text).toMatch(/The compaction \(.*?\) (made no significant difference|is harmless)/);
   },
 );
 
@@ -44,6 +44,25 @@ test.each([1, 3, 5])(
     expect(explained(faults, { ...THROUGH_M3, seed: String(seed) }).effects).toBe('joint joint');
   },
 );
+
+test('a transfer to the member that then crashes is never acquitted of an outage that needs it', () => {
+  const faults = '[{ at: 3s, action: move-leader, target: m2 }, { at: 7s, action: crash, target: m2 }]';
+  const scenario = parseScenario(PUTS.replace(', leader: m1', ''), {
+    set: { faults, network: '{}', 'stop.after': '15s' },
+  });
+  const crashAlone = parseScenario(PUTS.replace(', leader: m1', ''), {
+    set: { faults: '[{ at: 7s, action: crash, target: m2 }]', network: '{}', 'stop.after': '15s' },
+  });
+  let needed = 0;
+  for (let replication = 0; replication < 12; replication++) {
+    const options = { cache: false, replication, budget: Number.POSITIVE_INFINITY };
+    if (/No write succeeded/.test(JSON.stringify(explainRun(crashAlone, options).verdict))) continue;
+    needed++;
+    const { cause } = explainRun(scenario, options).verdict;
+    expect(cause, `replication ${replication}`).toMatch(/only together|transfer .* is not harmless/);
+  }
+  expect(needed).toBeGreaterThan(3);
+});
 
 test('packet loss that fails requests only while another member is stopped is a joint cause', () => {
   const faults = [

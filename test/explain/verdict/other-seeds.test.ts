@@ -16,7 +16,7 @@ test('a transfer that harms only other seeds is not blamed for a slowdown of thi
   expect(text).toContain('No request failed');
   expect(text).not.toContain('caused');
   // Other seeds lose no more than a request or two, which is too little for blame, but is not nothing.
-  expect(text).toContain('made little or no difference');
+  expect(text).toContain('made no significant difference');
 });
 
 test('a fault that slows this run down is still blamed', async () => {
