@@ -2,10 +2,11 @@
  * Measures the latency that the *harness* adds to requests to real etcd, so that a comparison with the simulation can allow for
  * it. The harness is the Node client and the user-space *packet switch* that emulates the network. For one request:
  *
- *     overhead = clientMs + hops * hopMs + bytes * (clientMsPerByte + copies * hopMsPerByte) + exchanges * tracerMs
+ *     overhead = calls * clientMs + hops * hopMs + bytes * (clientMsPerByte + copies * hopMsPerByte) + exchanges * tracerMs
  *
- * A *hop* is one message through the switch that the request waits for, and a *copy* is one pass of its payload through the
- * switch. An *exchange* is a message and its reply at a member to which strace is attached for a fault of its disk (disk.ts).
+ * Every request is one *call*, except a lease's renewal, which is only a message on an open stream. A *hop* is one message through the
+ * switch that the request waits for, and a *copy* is one pass of its payload through the switch.
+ * An *exchange* is a message and its reply at a member to which strace is attached for a fault of its disk (disk.ts).
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -86,10 +87,9 @@ export class OverheadMeter {
     const clientMsPerByte = medianExcess(bypass.large, bypass.small) / LARGE.bytes;
     const hopMsPerByte = Math.max(0, medianExcess(switched.large, bypass.large) - 2 * hopMs) / LARGE.bytes;
     const overheadMsOf = (request: RealRequest): number => {
-      const { hops, copies, exchanges } = this.pathOf(request, startUs);
-      return (
-        clientMs + hops * hopMs + request.bytes * (clientMsPerByte + copies * hopMsPerByte) + exchanges * this.tracerMs
-      );
+      const { calls, hops, copies, exchanges } = pathOf(request, this.cluster, startUs);
+      const payloadMs = request.bytes * (clientMsPerByte + copies * hopMsPerByte);
+      return calls * clientMs + hops * hopMs + payloadMs + exchanges * this.tracerMs;
     };
     const succeeded = requests.filter(({ endedUs, error }) => endedUs !== undefined && error === undefined);
     const operations = [...groupBy(succeeded, ({ kind }) => operationOf(kind))];
@@ -109,30 +109,6 @@ export class OverheadMeter {
     this.tracerMs = medianExcess(await this.cluster.founders[0]!.disk.whileTraced(callFirstMember), untraced);
   }
 
-  /** The hops and the exchanges that a request waits for, one after another, and the copies of its payload. */
-  private pathOf({ kind, isWrite, member, sentUs }: RealRequest, startUs: number) {
-    const { members, founders, roles } = this.cluster;
-    const atUs = startUs + sentUs;
-    const traced = (name: string | undefined): number =>
-      Number(members.some((each) => each.name === name && each.disk.wasTracedAt(atUs)));
-    if (founders.length === 1 || kind.startsWith('serializable'))
-      return { hops: 2, copies: 1, exchanges: traced(member) };
-
-    // Behind an API server the member is not known, and most are followers.
-    const leader = roles.findLast((each) => each.role === 'leader' && each.atUs <= atUs)?.member;
-    const forwards = leader === member ? 0 : 1;
-    const needsQuorum = kind !== 'lease-keep-alive';
-    // The leader serves the request and asks each peer. A follower that forwards it serves the client, and talks to the leader.
-    const atLeader = 1 + (needsQuorum ? founders.length - 1 : 0);
-    const atFollower = forwards * (needsQuorum ? 3 : 2);
-    return {
-      // Two hops for the client, two for the quorum, and two if a follower forwards the request.
-      hops: (needsQuorum ? 4 : 2) + 2 * forwards,
-      copies: isWrite ? founders.length + forwards : 1,
-      exchanges: atLeader * traced(leader) + atFollower * traced(member),
-    };
-  }
-
   /** Makes one status call. Even turns bypass the switch. @returns a list with its latency in ms, which is empty if it failed */
   private call(turn: number, bytes: number): Promise<readonly number[]> {
     const { connections } = this.routes[turn % 2]!;
@@ -143,6 +119,44 @@ export class OverheadMeter {
       send(connection, call, (reply) => done('kind' in reply ? [] : [(nowUs() - sentUs) / 1000]));
     });
   }
+}
+
+/** What a request waits for, one after another, and the copies of its payload. */
+interface RequestPath {
+  readonly calls: number;
+  readonly hops: number;
+  readonly copies: number;
+  readonly exchanges: number;
+}
+
+export function pathOf(
+  { kind, isWrite, member, sentUs }: RealRequest,
+  cluster: RealCluster,
+  startUs: number,
+): RequestPath {
+  const { members, founders, roles } = cluster;
+  const atUs = startUs + sentUs;
+  const traced = (name: string | undefined): number =>
+    Number(members.some((each) => each.name === name && each.disk.wasTracedAt(atUs)));
+  const isRenewal = kind === 'lease-keep-alive';
+  const calls = isRenewal ? 0 : 1;
+  if (founders.length === 1 || kind.startsWith('serializable'))
+    return { calls, hops: 2, copies: 1, exchanges: traced(member) };
+
+  // Behind an API server the member is not known, and most are followers.
+  const leader = roles.findLast((each) => each.role === 'leader' && each.atUs <= atUs)?.member;
+  const forwards = leader === member ? 0 : 1;
+  const needsQuorum = !isRenewal;
+  // The leader serves the request and asks each peer. A follower that forwards it serves the client, and talks to the leader.
+  const atLeader = 1 + (needsQuorum ? founders.length - 1 : 0);
+  const atFollower = forwards * (needsQuorum ? 3 : 2);
+  return {
+    calls,
+    // Two hops for the client, two for the quorum, and two if a follower forwards the request.
+    hops: (needsQuorum ? 4 : 2) + 2 * forwards,
+    copies: isWrite ? founders.length + forwards : 1,
+    exchanges: atLeader * traced(leader) + atFollower * traced(member),
+  };
 }
 
 function medianExcess(of: readonly number[], than: readonly number[]): number {
