@@ -14,9 +14,9 @@ stop: { after: 20s }
 const THROUGH_M3 = { 'client.endpoints': '[m3]', 'stop.after': '15s' };
 const MIXED = { workload: '{ kind: open-loop, operations: { put: 2, lget: 1 }, rate: 40/s, timeout: 2s }' };
 
-function explained(faults: readonly string[], set: Readonly<Record<string, string>> = {}) {
+function explained(faults: readonly string[], set: Readonly<Record<string, string>> = {}, replication = 0) {
   const scenario = parseScenario(PUTS, { set: { ...set, faults: `[${faults.map((each) => `{ ${each} }`).join()}]` } });
-  const { verdict, causes } = explainRun(scenario, { cache: false, budget: Number.POSITIVE_INFINITY });
+  const { verdict, causes } = explainRun(scenario, { cache: false, replication, budget: Number.POSITIVE_INFINITY });
   const effects = causes?.map(({ effect }) => effect).join(' ');
   return { text: `${verdict.answer} ${verdict.reason} ${verdict.cause}`, effects };
 }
@@ -46,22 +46,21 @@ test.each([1, 3, 5])(
 );
 
 test('a transfer to the member that then crashes is never acquitted of an outage that needs it', () => {
-  const faults = '[{ at: 3s, action: move-leader, target: m2 }, { at: 7s, action: crash, target: m2 }]';
-  const scenario = parseScenario(PUTS.replace(', leader: m1', ''), {
-    set: { faults, network: '{}', 'stop.after': '15s' },
-  });
-  const crashAlone = parseScenario(PUTS.replace(', leader: m1', ''), {
-    set: { faults: '[{ at: 7s, action: crash, target: m2 }]', network: '{}', 'stop.after': '15s' },
-  });
+  const [transfer, crash] = ['at: 3s, action: move-leader, target: m2', 'at: 7s, action: crash, target: m2'];
+  const anyLeader = { cluster: '{ members: 3 }', network: '{}', 'stop.after': '15s' };
   let needed = 0;
   for (let replication = 0; replication < 12; replication++) {
-    const options = { cache: false, replication, budget: Number.POSITIVE_INFINITY };
-    if (/No write succeeded/.test(JSON.stringify(explainRun(crashAlone, options).verdict))) continue;
+    if (explained([crash], anyLeader, replication).text.includes('outage')) continue;
     needed++;
-    const { cause } = explainRun(scenario, options).verdict;
-    expect(cause, `replication ${replication}`).toMatch(/only together|transfer .* is not harmless/);
+    const { text } = explained([transfer, crash], anyLeader, replication);
+    expect(text, `replication ${replication}`).toMatch(/only together|transfer .* is not harmless/);
   }
   expect(needed).toBeGreaterThan(3);
+});
+
+test.each([8, 17, 33])("a transfer is not blamed for a follower's packet loss, in replication %i", (replication) => {
+  const faults = ['at: 2s, action: move-leader, target: m2', 'at: 5s, action: packet-loss, target: m3, ratio: 17%'];
+  expect(explained(faults, { ...THROUGH_M3, network: '{}' }, replication).text).not.toMatch(/together/);
 });
 
 test('packet loss that fails requests only while another member is stopped is a joint cause', () => {
