@@ -9,9 +9,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { type FinalSummary, judgeLiveness } from '../../src/checking/liveness.js';
 import { withDecisions } from '../../src/checking/mutants/mutant.js';
+import type { Simulator } from '../../src/engine/index.js';
+import { ETCD_ERRORS } from '../../src/model/api/index.js';
 import { Subconnection } from '../../src/model/client/subconnection.js';
 import type { Member, MemberOverrides } from '../../src/model/etcd/index.js';
 import { LeadershipCheck, type LeadershipCheckParts } from '../../src/model/etcd/leadership-check.js';
+import { type Answered, Maintenance } from '../../src/model/etcd/maintenance.js';
 import { MemberProcess } from '../../src/model/etcd/member-process.js';
 import { Turns } from '../../src/model/network/turns.js';
 import { Observations } from '../../src/model/observations.js';
@@ -19,6 +22,7 @@ import type { Entry } from '../../src/model/raft/types.js';
 import { type Elector, exitsIfItCampaigns, someoneCanWin } from '../../src/search/electable.js';
 import { type AnySchedule, runAtItsLevel } from '../../src/search/levels.js';
 import { LivenessJudge } from '../../src/search/members/liveness-judge.js';
+import { POLL_INTERVAL_US } from '../../src/search/members/recovery.js';
 import { withSeedThat } from './seed-search.js';
 
 const FOLDER = new URL('./found/', import.meta.url);
@@ -55,12 +59,36 @@ function inMethod<Self>(
 const asMutant = (overrides: MemberOverrides) => ({ name: 'observer', source: '', property: '', overrides });
 const waitsOf = (schedule: AnySchedule) => runAtItsLevel(schedule).waits ?? [];
 
+/** The attempts to clear the alarms that were answered. */
+function disarmingsIn(schedule: AnySchedule) {
+  const attempts: { tookUs: number; error: string | undefined }[] = [];
+  const observed = inMethod<{ parts: { simulator: Simulator } }>(
+    Maintenance.prototype,
+    'disarm',
+    ({ parts: { simulator } }, original, args) => {
+      const [done, startUs] = [args[0] as Answered, simulator.nowUs];
+      args[0] = (error?: string): void => {
+        attempts.push({ tookUs: simulator.nowUs - startUs, error });
+        done(error);
+      };
+      original();
+      return false;
+    },
+  );
+  observed(schedule);
+  return attempts;
+}
+
 const SITUATIONS: Readonly<Record<string, Situation>> = {
   // A member would win, if it ever heard of the term of a removed voter.
   'a-rival-raises-the-term-of-a-removed-voter.json': (schedule) => {
     const members = runAtItsLevel(schedule).finalStates() as unknown as readonly Elector[];
     return someoneCanWin(members, true) && !someoneCanWin(members, false);
   },
+
+  // The operator needs many of the checker's polls to clear the alarms.
+  'disarming-overloads-a-slow-disk.json': (schedule) =>
+    disarmingsIn(schedule).some(({ tookUs }) => tookUs > 10 * POLL_INTERVAL_US),
 
   'distant-followers-lose-power.json': (schedule) => waitsOf(schedule).some((wait) => wait.waitedUs > wait.limitUs),
 
@@ -111,6 +139,10 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
 
   'random-balancer-misses-the-quorum.json': (schedule) =>
     waitsOf(schedule).some(({ awaited }) => awaited === 'a response to every client'),
+
+  // The member turns away a request of the operator.
+  'refused-writes-crowd-out-the-operator.json': (schedule) =>
+    disarmingsIn(schedule).some(({ error }) => error === ETCD_ERRORS.tooManyRequests.text),
 
   // The checker's own grant, the only one with a TTL of an hour, has to be repeated.
   'repeated-grants-overload-a-distant-follower.json': (schedule) => {

@@ -90,9 +90,13 @@ export class CheckClients {
     return this.directPrograms.get(member)!.newClient(name);
   }
 
-  /** Makes another attempt after a short pause. */
+  /**
+   * Makes another attempt after a short pause, once there is no alarm. Refused writes go through the log too, so repeating them can
+   * make a member turn away the operator's `disarm` for ever, with "too many requests".
+   */
   retry(attempt: () => void): void {
-    this.simulator.schedule(RETRY_PAUSE_US, attempt, undefined);
+    const resume = (): void => (this.log.state.alarms.length > 0 ? this.retry(attempt) : attempt());
+    this.simulator.schedule(RETRY_PAUSE_US, resume, undefined);
   }
 
   /**

@@ -46,6 +46,8 @@ export class Recovery {
   private readonly parts: RunParts;
   /** True if a user's plug-in defines its own quorums, so that a majority may not be enough. */
   private readonly needsAllVoters: boolean;
+  /** The processes that have yet to answer the operator's `disarm`. */
+  private readonly disarming = new Set<Member['maintenance']>();
 
   constructor(parts: RunParts, needsAllVoters: boolean, limitFactor: number) {
     this.parts = parts;
@@ -82,10 +84,19 @@ export class Recovery {
         const needed = this.neededMembers();
         for (const member of stopped) if (needed.has(member.id)) member.start();
       }
-      if (this.parts.history.log.state.alarms.length > 0) this.parts.cluster.leader?.maintenance?.disarm(() => {});
+      this.disarm();
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
     }
     return true;
+  }
+
+  /** Clears any alarm through the leader. Each attempt adds entries to the log, so overlapping ones would overload a slow disk. */
+  private disarm(): void {
+    const { cluster, history } = this.parts;
+    const maintenance = cluster.leader?.maintenance;
+    if (history.log.state.alarms.length === 0 || maintenance === undefined || this.disarming.has(maintenance)) return;
+    this.disarming.add(maintenance);
+    maintenance.disarm(() => this.disarming.delete(maintenance));
   }
 
   /** The members that the operator keeps running: the required ones, and removed ones whose votes are still needed. */
