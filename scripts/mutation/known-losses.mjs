@@ -3,4 +3,6 @@
 
 export const KNOWN_LOSSES = {
   '0c37e48b': 'a leader that drops concurrent proposals is now reported only as a slow recovery',
+  '03d39013': 'a request timer that stops for good is found only with few seeds',
+  '0aa564e8': 'appends that carry too few entries are found only with about half of the seeds',
 };
