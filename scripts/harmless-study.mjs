@@ -43,7 +43,7 @@ function verdictOn(settings) {
   const findings = runInvestigation(investigate(settings, summary, { replication: 0, budget: Infinity }), summaryOf);
   const { cause } = verdictOf({ settings, summary }, findings);
   const { effect, alone, adds } = findings.faults.find(({ fault }) => fault === 0);
-  const harms = [alone, adds].filter(Boolean);
+  const harms = [alone, adds].filter((harm) => harm?.isSignificant || harm?.isDecisiveHere);
   const isAccused = effect !== 'none' || harms.length > 0;
   const isHarmless = /\bm2(?:[^.]|\.\d)* (?:is|are) harmless/.test(cause);
   return {
