@@ -24,7 +24,7 @@
     update_latency_median, leader-stopped: 15.9
     update_latency_median, leader-without-peers: 16.1
     update_latency_median, link-cut: 16
-    update_latency_median, stacked-local-crash: 13.9
+    update_latency_median, stacked-local-crash: 13.8
     update_latency_median, stacked-local-pause: 14
 
 - suite: failures
@@ -254,7 +254,7 @@
   cause: A member that returns far behind, on a narrow link, serves clients too early. It is ready after one ReadIndex round, and then
     still lacks the entries that were written meanwhile. Why a real member fails fewer requests is not known.
   expected:
-    failed requests, return-behind: 14.6
+    failed requests, return-behind: 12.6
 
 - suite: maintenance
   cause: The outage of a second voter is a second too short, probably because a simulated member with an empty database starts at once.
