@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"etcdsim-balancer/internal/proxy"
 	"etcdsim-balancer/internal/routing"
 )
 
@@ -230,6 +231,6 @@ func TestShutdownServesUntilWritesHaveEnded(t *testing.T) {
 
 func TestVersionAndWarningForASingleEndpoint(t *testing.T) {
 	t.Parallel()
-	expectExit(t, 0, "leader-proxy 1.", "--version")
+	expectExit(t, 0, "leader-proxy "+proxy.Version, "--version")
 	startProxy(t, []string{startFakeMember(t, echo).url}).awaitLog(t, "warning: with a single endpoint")
 }
