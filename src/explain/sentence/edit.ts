@@ -20,7 +20,7 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
 
 /** Makes exactly these changes, even if the scenario is invalid afterwards. */
 export function withEdits(text: string, edits: readonly Edit[]): string {
-  // New lines end in LF, so the old ones must too.
+  // Edits insert LF line ends, which must not be mixed with CRLF.
   let changed = text.replaceAll('\r\n', '\n');
   for (const { path: written, value } of edits) {
     const path = parsePath(written);
