@@ -43,7 +43,7 @@ const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, rea
   ['balancer-lost-third', [/^\d+ of 900 requests failed\.$/, 'all to m2']],
   ['forecast-recorded', ['There are no requests.', 'm3 leads']],
   ['out-of-memory', [/ran out of memory\.$/, 'killed at the limit of']],
-  ['full-database', [/^No write succeeded for/, 'quota of 268 MB']],
+  ['full-database', [/^No write succeeded for/, 'exceeded its quota']],
   ['kubernetes-defragment', [/^No (controller manager|scheduler).* for [\d.]+ s\.$/, 'could not renew']],
 ]);
 

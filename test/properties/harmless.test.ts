@@ -100,7 +100,7 @@ describe('a fault that harms only one party', () => {
       'warm-up': '3s',
       faults: [{ ...DELAY, for: '1s' }],
     });
-    expect(cause).toContain(`shows no harm, but ${reason}`);
+    expect(cause).toContain(`shows no harm in the experiments, but ${reason}`);
   });
 });
 

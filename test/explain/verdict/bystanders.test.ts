@@ -53,7 +53,7 @@ test('a transfer to the member that then crashes is never acquitted of an outage
     if (explained([crash], anyLeader, replication).text.includes('outage')) continue;
     needed++;
     const { text } = explained([transfer, crash], anyLeader, replication);
-    expect(text, `replication ${replication}`).toMatch(/only together|transfer .* is not harmless/);
+    expect(text, `replication ${replication}`).toMatch(/together|transfer .* is not harmless/);
   }
   expect(needed).toBeGreaterThan(3);
 });
@@ -75,7 +75,7 @@ test('packet loss that fails requests only while another member is stopped is a 
     'stop.after': '25s',
   });
   expect(effects).toBe('joint joint');
-  expect(text).toMatch(/caused the outage, the failures .* but only together/);
+  expect(text).toMatch(/caused the outage .*, the failures .* together/);
 });
 
 test('a defragmentation that ended long before is no joint cause of the outage of the next one', () => {

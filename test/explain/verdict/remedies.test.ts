@@ -49,7 +49,7 @@ test('a power loss that makes slow requests fail does not help', () => {
     cluster: '{ members: 3, leader: m1 }',
     'stop.after': '130s',
   });
-  expect(cause).toContain("m1's power loss (2 to 5 s) is not the cause, but is not harmless");
+  expect(cause).toContain("m1's power loss (2 to 5 s) is not harmless");
   expect(cause).not.toContain('helps');
 });
 

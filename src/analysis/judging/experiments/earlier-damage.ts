@@ -9,13 +9,11 @@ import { min, sum } from 'd3-array';
 import { requestsIn } from '../../../run/summary/slices.js';
 import { overlapOf, type RunSummary, type Span } from '../../../run/summary/summary.js';
 import { hasOpenOutage } from './benefit.js';
-import { type Damage, type DamageKind, damagesOf, isDated, isOfRequests, slicesIn } from './damage.js';
+import { DATING_ERROR_US, type DamageKind, damagesOf, hasBegunBefore, slicesIn } from './damage.js';
 import type { Subset } from './experiment-runner.js';
 import type { Step } from './plan.js';
 import { isSteadilyAbove, latencyWindowsOf, meanLatencyUs } from './step-latency.js';
 
-/** An outage is dated from before its cause. If it began this long before a step, the step cannot have begun it. */
-const DATING_ERROR_US = 2_000_000;
 /** A share of failed requests that is this many times as high as before the first step is new trouble. */
 const MIN_RISE_FACTOR = 1.25;
 
@@ -54,13 +52,6 @@ export function damageEndOf(run: RunSummary, steps: readonly Step[]): DamageEnd 
   if (last === undefined || hasOpenOutage(run) || last.settledUs > run.endUs - DATING_ERROR_US) return undefined;
   const step = steps.findLast(({ atUs }) => atUs <= last.settledUs);
   return step && { kind: last.kind, atUs: Math.max(last.toUs, step.atUs), after: step.faults };
-}
-
-function hasBegunBefore(run: RunSummary, damage: Damage, atUs: number): boolean {
-  if (!isDated(damage)) return false;
-  // Requests are dated by when they were sent, and a step also harms those that are in flight. The first must have ended.
-  const errorUs = isOfRequests(damage.kind) ? run.sliceUs + slicesIn(run, damage)[0]!.longestUs : DATING_ERROR_US;
-  return Math.min(damage.fromUs + errorUs, damage.settledUs) < atUs;
 }
 
 /** The share of the requests in a window that failed or got no response. */

@@ -20,7 +20,16 @@ import {
   type RemedyPair,
   rankOf,
 } from './benefit.js';
-import { amountOf, type DamageKind, type DamageWindow, damagesOf, isCount, isTrifle, WHOLE_RUN } from './damage.js';
+import {
+  amountOf,
+  type DamageKind,
+  type DamageWindow,
+  damagesOf,
+  exceeds,
+  isCount,
+  isTrifle,
+  WHOLE_RUN,
+} from './damage.js';
 import type { Step } from './plan.js';
 import { isClearRise } from './step-damage.js';
 import { afterDamage, isSteadilyAbove, latencyWindowsOf, meanLatencyUs, wasLatencyRaised } from './step-latency.js';
@@ -53,8 +62,11 @@ interface Context {
 
 /** The benefits that a step has with the run's own seed, the worst kind of damage first. */
 export function possibleBenefits(step: Step, pair: RemedyPair, context: Context): readonly PossibleBenefit[] {
-  return [...damageBenefits(step, pair, context), ...latencyBenefits(step, pair, context)].filter(({ isBetter }) =>
-    isBetter(pair),
+  const candidates = [...damageBenefits(step, pair, context), ...latencyBenefits(step, pair, context)];
+  // The figures that a verdict quotes have to show the benefit too.
+  return candidates.filter(
+    ({ benefit: { measure, untreated, treated }, isBetter }) =>
+      exceeds(measure.kind, untreated, treated) && isBetter(pair),
   );
 }
 
