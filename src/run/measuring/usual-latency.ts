@@ -14,6 +14,8 @@ export interface SeenRequest {
   readonly dueUs?: number;
   /** The stream of a mixed workload that it belongs to. */
   readonly stream?: string | undefined;
+  /** The member that got its last attempt; undefined if it never had a connection. */
+  readonly member?: string | undefined;
   /** Set if it was still in its stream's queue when the run ended. `sentUs` is then that time. */
   readonly isQueued?: boolean;
   readonly sentUs: number;
