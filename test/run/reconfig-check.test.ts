@@ -163,6 +163,6 @@ describe('--strict-reconfig-check', () => {
     );
     const verdict = (stdout + stderr).replace(/\s+/g, ' ');
     expect(verdict).toContain(`At 2 s, etcd refused m2's replacement: "${UNHEALTHY}".`);
-    expect(verdict).toContain('had no effect, because etcd refused it');
+    expect(verdict).toContain('did not take effect');
   });
 });

@@ -117,8 +117,6 @@ function drillResultOf(output: RunOutput, record: RunRecord, baseline: DrillBase
   // A drill chooses the length of its run, so it does not matter if a late rollout never began.
   const notInjected = output.result.notInjected?.filter((each) => !isLoadPart(each)) ?? [];
   if (notInjected.length > 0) impact = { ...impact, notInjected };
-  if (impact.loss !== undefined && Object.values(output.result.metrics).some(({ isOpenLoop }) => isOpenLoop))
-    impact = { ...impact, loss: { ...impact.loss, isOpenLoop: true } };
 
   // Only workloads that hold leases or watches can lose leases or get events late.
   const values = exactValues(output.result.metrics);

@@ -8,7 +8,7 @@
 import type { Assertion, MeasuredValues } from '../../analysis/judging/assertions.js';
 import type { FailedRun } from '../../analysis/judging/judgement.js';
 import { TOO_THIN } from '../../analysis/judging/judgement.js';
-import { lossText, withNote } from '../../analysis/judging/lost-work.js';
+import { acceptanceText, withNote } from '../../analysis/judging/lost-work.js';
 import type { SimulationJob } from '../../host/jobs/simulate.js';
 import type { JunitSuite } from '../../report/junit.js';
 import { NEVER_CATCHES_UP } from '../../run/measuring/bounds.js';
@@ -94,7 +94,7 @@ export function outcomeLines(outcome: AssertionOutcome, { hasVerdict = true } = 
     const where = runs === 1 ? '' : `, in ${runs === 2 ? 'both' : `all ${runs}`} runs`;
     return [withNote(`passed: ${name}${where}`, lostWork)];
   }
-  const worstLines = failed.slice(0, MAX_NAMED).map((each) => findingText(assertion, each));
+  const worstLines = failed.slice(0, MAX_NAMED).map((_, i) => findingText({ assertion, failed }, i));
   const omitted = failed.length - worstLines.length;
   return [
     `failed: ${name}${runs === 1 ? '' : `, in ${failed.length} of ${runs} runs`}`,
@@ -105,13 +105,25 @@ export function outcomeLines(outcome: AssertionOutcome, { hasVerdict = true } = 
   ];
 }
 
-/** `2.846 s in replication 31` */
-export function findingText({ metric, text }: Assertion, { run, finding }: FailedRun<NamedRun>): string {
+/** Describes one of the runs that failed an assertion, by default the worst: `2.846 s in replication 31`. */
+export function findingText(
+  {
+    assertion: { metric, text },
+    failed,
+  }: { readonly assertion: Assertion; readonly failed: readonly FailedRun<NamedRun>[] },
+  index = 0,
+): string {
+  const { run, finding } = failed[index]!;
   if (finding.kind === 'not-measured') {
     const hint = finding.instead === undefined ? '' : `; under Kubernetes, assert ${finding.instead}`;
     return `in ${run.name}: ${finding.why}${hint}`;
   }
-  if (finding.kind === 'lost-work') return `in ${run.name}: the latency is within its limit, but ${lossText(finding)}`;
+  if (finding.kind === 'lost-work') {
+    // The first such run has the advice for all of them.
+    const losses = failed.flatMap((each) => (each.finding.kind === 'lost-work' ? each.finding : []));
+    const advice = finding === losses[0] ? `; ${acceptanceText(losses)}` : '';
+    return `in ${run.name}: the latency is within its limit, but ${finding.why}${advice}`;
+  }
   if (finding.kind === 'not-checked') return `in ${run.name}: not checked, since ${finding.why}`;
   const { value, unit, isLowerBound, isThin } = finding.found;
   if (unit === 'ratio' && text.endsWith('%')) return `${amountText(100 * value, '%')} in ${run.name}`;

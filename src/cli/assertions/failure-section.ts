@@ -30,14 +30,14 @@ export function withFailuresFirst<Of extends ReportOfCommand>(report: Of, scenar
   const headline: ReportSection = {
     question: [`${names}: ${counted(failures.length, 'assertion')} failed`],
     answer: first.heading,
-    reason: `${capital(findingText(first.assertion, first.failed[0]!))}.`,
+    reason: `${capital(findingText(first))}.`,
     notes: [],
   };
   const title = `${names}: ${first.heading}`;
 
   // The report of a single run opens that run at once, so the playground has to show the failures.
   if (content.isOneRun) {
-    const lines = failures.map((each) => `${each.heading} (${findingText(each.assertion, each.failed[0]!)})`);
+    const lines = failures.map((each) => `${each.heading} (${findingText(each)})`);
     const runs = content.runs.map((run) => ({ ...run, failures: lines }));
     const sections = [{ ...headline, notes: lines }, ...report.sections];
     return { ...report, title, sections, content: { ...content, runs } };
@@ -75,9 +75,9 @@ function rowsOf(
   runs: RunList,
   { otherBuild }: ReportOfCommand,
 ): readonly SectionRow[] {
-  const links = failed.slice(0, MAX_LINKED).map((each): SectionRow => {
+  const links = failed.slice(0, MAX_LINKED).map((each, i): SectionRow => {
     const { text, set, replication } = each.run.job;
-    const finding = findingText(assertion, each);
+    const finding = findingText({ assertion, failed }, i);
     // The playground simulates the run again, so another build's value must not stand above its verdict.
     const failures = otherBuild === undefined ? [`Failed: ${assertion.text} (${finding})`] : undefined;
     const run = runs.add(text, set, { replication, failures });

@@ -11,7 +11,7 @@ import type { CellResult } from '../../analysis/judging/cell.js';
 import { failedRuns } from '../../analysis/judging/judgement.js';
 import { estimateOf } from '../../analysis/statistics/estimate.js';
 import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.js';
-import { isLoadPart, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.js';
+import { isLoadPart, isPreempted, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.js';
 import { sentences } from '../../words/list.js';
 import type { Headline } from '../report/section.js';
 import { assertionAnswer } from './assertion-answer.js';
@@ -35,14 +35,14 @@ export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
 
 /** What to change so that an unchecked run decides the assertion. */
 function uncheckedHint({ metric }: Assertion, run: CellResult): string {
+  // The failed assertion itself advises `stop.when-done`.
+  if (isPreempted(run.metrics)) return '';
   const [missed] = notInjectedIn(run.metrics);
   if (missed?.reason === 'never-injected') return 'Check that each fault is due before the run ends, and has a target.';
   if (missed?.reason === 'refused') {
     const count = run.metrics['operations_refused']?.value ?? 1;
     return `If etcd is meant to refuse ${count === 1 ? 'the operation' : 'these operations'}, assert operations_refused = ${count}.`;
   }
-  // The failed assertion itself advises `stop.when-done`.
-  if (missed?.isPreempted) return '';
   if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';
   if (unfinishedIn(run.metrics).length > 0 && !run.metrics[metric]?.isLowerBound)
     return 'If the step only needs more time, raise stop.after.';

@@ -53,8 +53,6 @@ export interface MetricDeclaration extends MetricMeaning {
   readonly countsLost?: readonly WorkKind[];
   /** Like `countsLost`, for a count of some of the `errors`. Its bound accepts the loss only in a run that has no other errors. */
   readonly countsSomeLost?: readonly WorkKind[];
-  /** Like `countsLost`, but only for the work of a closed loop, in which an outage produces very few requests. */
-  readonly standsForLostInClosedLoop?: readonly WorkKind[];
 }
 
 /** What a run gives of each quantity that it measures many times: `put_latency_mean` and so on. */

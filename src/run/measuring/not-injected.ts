@@ -11,6 +11,7 @@
 
 import { max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
+import { CLIENT_ERRORS } from '../../model/api/index.js';
 import type { FaultOutcome } from '../../model/faults/attempt.js';
 import type { FaultConfig } from '../../model/faults/index.js';
 import { dueText } from '../../scenario/fault-times.js';
@@ -66,9 +67,23 @@ export function withUnfinishedAccepted(metrics: RunResult['metrics']): RunResult
   return marked;
 }
 
+const PREEMPTED = 'the run ended as soon as the workload was done (set stop.when-done: false to prevent that)';
+
 /** `faults[0] (defragment at 5 s) never finished (if that is intended, assert operations_unfinished = 1)` */
-export function unfinishedText(labels: readonly string[]): string {
+export function unfinishedText(metrics: RunResult['metrics']): string {
+  const labels = unfinishedIn(metrics);
+  if (isPreempted(metrics)) return `${listed(labels)} never finished; ${PREEMPTED}`;
   return `${listed(labels)} never finished (if that is intended, assert ${OPERATIONS_UNFINISHED} = ${labels.length})`;
+}
+
+/** Whether the end of the workload has cut off a fault or a part of the load. A higher `stop.after` alone does not help then. */
+export function isPreempted(metrics: RunResult['metrics']): boolean {
+  return Object.values(metrics).some((metric) => metric.isPreempted && !metric.isCutOff && !metric.isAccepted);
+}
+
+/** Whether an operation failed because its connection was lost, and not because etcd refused it. */
+export function isBrokenOff(error: string | undefined): boolean {
+  return error === CLIENT_ERRORS.transportClosing.text;
 }
 
 /** One injection of a repeated operation. */
@@ -109,8 +124,10 @@ export function notInjectedIn(metrics: RunResult['metrics']): readonly NotInject
     const what = name.startsWith('not_injected') ? parseMetric(name).labels.fault : undefined;
     if (what === undefined) continue;
     if (refusal !== undefined) parts.push({ what, reason: 'refused', error: refusal });
-    else if (what.startsWith('faults[')) parts.push({ what, reason: 'never-injected' });
-    else parts.push({ what, reason: 'never-began', ...(isPreempted && { isPreempted }) });
+    else {
+      const reason = what.startsWith('faults[') ? 'never-injected' : 'never-began';
+      parts.push({ what, reason, ...(isPreempted && { isPreempted }) });
+    }
   }
   return parts;
 }
@@ -121,10 +138,10 @@ export function notInjectedText(parts: readonly NotInjected[]): string {
   const clauses =
     missed.length === 0 ? [] : [`${listed(missed)} ${missed.length === 1 ? 'was' : 'were'} never injected`];
   for (const { what, reason, error } of parts) {
-    if (reason === 'refused') clauses.push(`etcd refused ${what}: "${error}"`);
+    if (reason === 'refused')
+      clauses.push(`${isBrokenOff(error) ? `${what} broke off` : `etcd refused ${what}`}: "${error}"`);
     if (reason === 'never-began') clauses.push(`${what} never began`);
   }
-  if (parts.some(({ isPreempted }) => isPreempted))
-    clauses.push('the run ended as soon as its counted streams were done (set stop.when-done: false to prevent that)');
+  if (parts.some((part) => part.isPreempted)) clauses.push(PREEMPTED);
   return clauses.join('; ');
 }
