@@ -14,8 +14,8 @@ const MIN_KEYS_TO_PRUNE = 16_384;
 /**
  * Remembers the last acknowledged write of each key, and finds those that the members have lost at the end.
  *
- * A write is lost if a member that has reached its revision does not know it, or if a majority runs and none of them has
- * reached it. Source: State Machine Safety and Leader Completeness, Raft paper §5.4.
+ * A write is lost if a member that has reached its revision does not know it, or if a majority runs, has applied its
+ * logs and has not reached it. Source: State Machine Safety and Leader Completeness, Raft paper §5.4.
  */
 export class AcknowledgedWrites {
   count = 0;
@@ -65,7 +65,9 @@ export class AcknowledgedWrites {
   lost(): Acknowledged[] {
     const members = this.members();
     const stores = members.flatMap(({ store }) => store ?? []);
-    const majorityIsUp = stores.length * 2 > members.length;
+    // A member that has just restarted may still have the write in its log.
+    const hasAppliedAll = members.every(({ up, appliedIndex, lastEntry }) => !up || appliedIndex >= lastEntry.index);
+    const isConclusive = stores.length * 2 > members.length && hasAppliedAll;
     const lost: Acknowledged[] = [];
     for (const [key, revision] of this.revisionByKey) {
       let reached = false;
@@ -75,7 +77,7 @@ export class AcknowledgedWrites {
         reached = true;
         if (!knows(store, key, revision)) forgotten = true;
       }
-      if (forgotten || (!reached && majorityIsUp)) lost.push({ key, revision });
+      if (forgotten || (!reached && isConclusive)) lost.push({ key, revision });
     }
     return lost.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
