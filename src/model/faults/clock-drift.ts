@@ -1,9 +1,10 @@
 import { fault } from './fault.js';
 
-/** The member's heartbeats and election timeouts follow its clock. */
+/** The member's heartbeats, election timeouts and leases follow its clock. */
 export const clockDrift = fault({
   name: 'clock-drift',
-  summary: "a member's clock runs at `rate` times the true speed",
+  summary:
+    "a member's clock runs at `rate` times the true speed, and so do its election timer, its heartbeats and, while it leads, the leases",
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "{target}'s [clock runs] {rate} times as fast",
   explanation: 'clock drift: its timers fire too early or too late',
