@@ -7,6 +7,7 @@
 
 import type { Injection } from '../../model/faults/index.js';
 import { leaseLostNote } from '../../model/workload/notes.js';
+import { isBrokenOff } from '../../run/measuring/not-injected.js';
 import { miscountText } from '../../run/measuring/timeline.js';
 import type { Moment } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
@@ -38,7 +39,7 @@ export function momentText(moment: Moment): string | undefined {
     case 'fault-missed':
       return `Nothing happens: there is no ${moment.target} at this time.`;
     case 'operation-refused':
-      return `etcd refuses: ${moment.error}.`;
+      return `${isBrokenOff(moment.error) ? 'The operation fails' : 'etcd refuses'}: ${moment.error}.`;
     case 'cluster-upgraded':
       return `All members have ${moment.version}, so the cluster has it too.`;
     case 'all-healed':
@@ -108,7 +109,7 @@ export function momentMark(moment: Moment): string | undefined {
     case 'became-voter':
       return `${moment.member} votes`;
     case 'operation-refused':
-      return `${moment.member} refused`;
+      return `${moment.member} ${isBrokenOff(moment.error) ? 'failed' : 'refused'}`;
     case 'cluster-upgraded':
       return `${moment.version} everywhere`;
     case 'out-of-memory':

@@ -16,7 +16,7 @@ const YEAR_US = 365 * DAY_US;
 export const clockJump = fault({
   name: 'clock-jump',
   summary:
-    "steps a member's wall clock, but not its monotonic clock: elections and leases are unaffected, but new TLS connections fail if certificates seem invalid",
+    "steps a member's wall clock, but not its monotonic clock: elections and leases are unaffected, but with `cluster.tls`, which assumes client certificates, new connections fail if certificates seem invalid",
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   // The first phrase whose options are all set is used.
   phrase: ["{target}'s clock [jumps] {direction} by {by}", "{target}'s clock [jumps]"],

@@ -3,7 +3,8 @@ import { requestMaintenance } from './maintenance-request.js';
 
 export const disarm = fault({
   name: 'disarm',
-  summary: 'clears the NOSPACE alarm (`etcdctl alarm disarm`), so that writes are accepted again',
+  summary:
+    'clears the NOSPACE alarm (`etcdctl alarm disarm`), so that writes are accepted again unless the database is still over its quota',
   explanation: 'writes are accepted again, if the databases are below their quota',
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[disarms] the NOSPACE alarm',

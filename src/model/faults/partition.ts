@@ -13,7 +13,7 @@ const EFFECTS = { peers: 'no-peers', clients: 'no-clients', all: 'no-network' } 
 
 export const partition = fault({
   name: 'partition',
-  summary: 'drops all packets between the others and a member, a list of members or a zone',
+  summary: 'cuts off a member, a list of members or a zone: from the other members, or from those that `from` names',
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   // The first phrase whose options are all set is used.
   phrase: ["{target}'s {zone} [is partitioned] from {from}", '{target} [is partitioned] from {from}'],

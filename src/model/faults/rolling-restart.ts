@@ -6,7 +6,8 @@ import { FLAGS, restart, startingWith } from './operator.js';
 
 export const rollingRestart = fault({
   name: 'rolling-restart',
-  summary: 'restarts all members one at a time, starting with the target; with `version`, this upgrades the cluster',
+  summary:
+    'restarts all members one at a time, starting with the target, even if another member is down; with `version`, this upgrades the cluster',
   explanation: 'a rolling restart: one member at a time shuts down gracefully and comes back',
   // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   // The first phrase whose options are all set is used.

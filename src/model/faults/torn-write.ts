@@ -1,21 +1,21 @@
 import { fault } from './fault.js';
 
-/** Like a power cut: some of the write's records reach the disk, and the last of these is incomplete. */
+/** The connections close as in a crash. Some of the write's records reach the disk, and the last of these is incomplete. */
 export const tornWrite = fault({
   name: 'torn-write',
   summary:
-    'a member crashes in the middle of a write, part of which reaches the disk; with `for`, it restarts from its disk',
-  phrase: '{target} crashes during a write',
+    'a member crashes, and of any write in progress only a part reaches the disk; with `for`, it restarts from its disk',
+  phrase: '{target} crashes and tears its write',
   explanation: 'a torn write: only part of it reaches the disk',
   effect: 'down',
   endedBy: 'restart',
   words: {
     noun: "{target}'s torn write",
-    present: '{target} loses power in the middle of a write',
-    past: '{target} lost power in the middle of a write',
+    present: '{target} crashes, and tears any write in progress',
+    past: '{target} crashed, and tore any write in progress',
     lasted: '{target} was down',
     ends: '{target} is started again',
-    mark: 'loses power',
+    mark: 'crashes',
     endMark: 'is back',
   },
   inject(env, target) {

@@ -2,6 +2,7 @@ import type { FaultEvent, Injection } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
+import { isBrokenOff } from './not-injected.js';
 
 /** The events of a run in words, with times from the start of the workload. */
 export class Timeline {
@@ -81,7 +82,7 @@ export function faultText(event: FaultEvent): string {
     case 'fault-missed':
       return `${event.fault}: no ${event.target} to inject it into`;
     case 'operation-refused':
-      return `${event.step ?? event.form ?? event.fault} ${event.member} is refused: ${event.error}`;
+      return `${event.step ?? event.form ?? event.fault} ${event.member} ${isBrokenOff(event.error) ? 'breaks off' : 'is refused'}: ${event.error}`;
     case 'cluster-upgraded':
       return `all members have ${event.version}: the cluster is upgraded`;
     case 'all-healed':

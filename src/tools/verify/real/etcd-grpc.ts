@@ -19,6 +19,7 @@ import type {
   Value,
   WatchEvent,
 } from '../../../model/api/index.js';
+import { KEEPALIVE_US } from '../../../model/etcd/etcdctl.js';
 
 /**
  * The fields of etcd's API that are used here, and a `padding` that etcd ignores. Source of their numbers: etcd,
@@ -268,9 +269,13 @@ export async function ask(address: string, call: Call): Promise<Reply> {
 /** grpc-js would keep only 64 KiB in flight. Go's client raises its window to this size. Source: grpc-go, bdp_estimator.go (bdpLimit). */
 const SNAPSHOT_WINDOW_BYTES = 16 * 2 ** 20;
 
-/** Receives a member's whole database, as `etcdctl snapshot save` does, but only counts the bytes. Like that command, it waits without a time limit. */
+/** Receives a member's whole database, as `etcdctl snapshot save` does, but only counts the bytes. Like that command, it waits for a connection without a time limit, but gives up a member that stops answering pings. */
 export async function receiveSnapshot(address: string): Promise<{ readonly bytes: number; readonly error?: string }> {
-  const connection = openConnection(address, { 'grpc-node.flow_control_window': SNAPSHOT_WINDOW_BYTES });
+  const connection = openConnection(address, {
+    'grpc-node.flow_control_window': SNAPSHOT_WINDOW_BYTES,
+    'grpc.keepalive_time_ms': KEEPALIVE_US.idle / 1000,
+    'grpc.keepalive_timeout_ms': KEEPALIVE_US.timeout / 1000,
+  });
   let bytes = 0;
   try {
     const path = '/etcdserverpb.Maintenance/Snapshot';

@@ -129,10 +129,6 @@ async function backUp({ cluster, topology, cuts, note }: RealFaultEnv, target: R
   await waitFor(() => target.isUp);
   const address = cluster.parts.network.clientAddress(target.name, topology.callerHosts.indexOf(host));
   const { bytes, error } = await receiveSnapshot(address);
-  if (error !== undefined && bytes === 0) throw refusal(error);
-  note(
-    `${host} has received ${roughSize(bytes)} of ${target.name}'s database${error === undefined ? '' : `: ${error}`}`,
-  );
-  // A transfer that breaks off was not refused. It stays unfinished.
-  if (error !== undefined) await never();
+  if (bytes > 0) note(`${host} has received ${roughSize(bytes)} of ${target.name}'s database`);
+  if (error !== undefined) throw refusal(error);
 }
