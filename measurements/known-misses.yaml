@@ -270,18 +270,25 @@
     failed requests, replace-dead: 0.6
 
 - suite: disks
-  cause: A slow member that also saves snapshots, compacts, catches up or defragments is still slower than simulated. A real
-    defragmentation makes further syncs as its file grows. The cause of the other differences has not been found.
+  cause: A slow member that saves a snapshot every 50 entries, or compacts every 2 s, is slower than simulated. Both are races for Go's
+    unfair mutexes. After syncing a snapshot, real etcd waits for about three syncs of the WAL, and the model for at most two. In 14 of
+    18 compactions, the timer of the next commit had fired meanwhile and got the lock first, whereas the model applies its backlog
+    first. No fixed order of the waiters fits the trials.
   expected:
     put_latency_median, own-snapshots: 833
     over_1s, own-snapshots: 348
     over_1s, compactions: 35.5
     no_writes, compactions: 0
+
+- suite: disks
+  cause: A slow member that catches up or defragments fails about 10 % more or fewer requests than simulated, and one that is far behind
+    is slower. The model has the syncs that were traced after a received snapshot and in a defragmentation. The cause of the remaining
+    differences has not been found.
+  expected:
     over_1s, far-behind: 150
     no_writes, far-behind: 3.13
-    over_200ms, received-snapshot: 16
-    errors, snapshot-from-locked-leader: 189
-    no_writes, snapshot-from-locked-leader: 10.5
+    errors, received-snapshot: 203
+    errors, snapshot-from-locked-leader: 220
 
 - suite: disks
   cause: The fsync times of these scenarios were sampled on a busy machine, and the trials ran on an idle one, which makes three
