@@ -22,7 +22,7 @@ export type Goal = (typeof GOALS)[number];
 
 /** A possible change and its effect, measured with seeds that played no part in choosing the change. */
 export interface Change {
-  readonly kind: 'timeouts' | 'leader' | 'endpoints' | 'balancer' | 'members';
+  readonly kind: 'timeouts' | 'leader' | 'endpoints' | 'balancer';
   /** The new value: a member, members with commas between them, a balancer, a number of members, or both timeouts. */
   readonly to: string;
   /** The new timeouts, if `kind` is `timeouts`. */
@@ -100,8 +100,6 @@ export interface Advice {
   readonly tradeOffs: readonly Change[];
   /** What was tried and is not worth it, or has no safe rollout. */
   readonly rejected: readonly Change[];
-  /** The effect of five members instead of three, or the reverse. It is not ranked, since it is a choice of fault tolerance. */
-  readonly size: Change | undefined;
   /** Set if the goal includes latency, and the workload sends too few requests to measure it. */
   readonly hasTooFewRequests?: true;
   /** How each way to connect API servers to etcd performs while one member is faulty. Absent if they were not compared. */

@@ -112,7 +112,6 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
     changes: [...timeoutsOfFix(finalDiagnosis, fixRollout), ...ranked(byRating.advised)],
     tradeOffs: byRating['trade-off'],
     rejected: ranked(byRating.rejected),
-    size: placement?.size,
     // Without enough requests, "no change helps" would be misleading.
     ...(isAboutLatency &&
       !isUnfixable &&

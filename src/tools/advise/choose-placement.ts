@@ -18,7 +18,7 @@ import { afterElection, slowestPossibleLeader } from './next-election.js';
 import { paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
-import { type Checked, withoutMembers, withTwoMoreMembers } from './variant.js';
+import type { Checked } from './variant.js';
 
 /** Policies that send requests where they are answered soonest. All others do what round robin does, or serve a special purpose. */
 const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
@@ -47,15 +47,13 @@ interface PlacementOptions {
 
 /** The scenario with one setting changed to the value `to`. */
 interface Candidate extends Checked {
-  readonly kind: 'leader' | 'endpoints' | 'balancer' | 'members';
+  readonly kind: 'leader' | 'endpoints' | 'balancer';
   readonly to: string;
 }
 
 interface Placement {
   /** The best change of each setting, measured on top of the earlier changes that are worth it. */
   readonly tried: readonly Tried[];
-  /** The effect of five members instead of three, or the reverse. */
-  readonly size: Change | undefined;
   readonly slowLeaders: readonly SlowLeader[];
   /** The slow leader that the search started from, if the scenario names no leader and an election may choose a slow one. */
   readonly assumedLeader: string | undefined;
@@ -172,16 +170,14 @@ async function improve({
     hasChoice ? BALANCERS.filter((name) => name !== client.balancer.name) : [],
   );
 
-  // Measure the adopted changes under the other leaders, and today's cluster with the other number of members.
+  // Measure the adopted changes under the other leaders.
   const advised = tried.filter(({ isWorthIt }) => isWorthIt).map(({ change }, i) => ({ change, with: steps[i]! }));
   const { changes, slowLeaders } = await afterElection({ runner, today, advised, situation, indifference, check });
-  const size = otherSize(today).flatMap(([count, document]) => validCandidate('members', `${count}`, document))[0];
   return {
     tried: tried.map((each) => ({
       ...each,
       change: changes.find(({ kind }) => kind === each.change.kind) ?? each.change,
     })),
-    size: (await compare(size, before))?.change,
     slowLeaders,
   };
 }
@@ -200,14 +196,4 @@ function measure(runner: Runner, checked: Checked): Promise<ReplicationValues> {
     runner,
     FRESH_REPLICATIONS.map((replication) => ({ ...checked, replication })),
   );
-}
-
-/** The scenario with five members instead of three, or three instead of five; empty for other sizes. */
-export function otherSize({ document, scenario }: Checked): readonly (readonly [count: number, document: Document])[] {
-  const members = votersOf(scenario);
-  const { leader } = scenario.cluster;
-  if (members.length === 3) return [[5, withTwoMoreMembers(document)]];
-  if (members.length !== 5) return [];
-  const others = members.map(({ name }) => name).filter((name) => name !== leader);
-  return [[3, withoutMembers(document, others.slice(-2))]];
 }

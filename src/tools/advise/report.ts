@@ -11,14 +11,12 @@ import { groupBy } from '../../engine/index.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
-import { caveatClause } from '../../explain/sweep/comparison-words.js';
 import { rangeText, significantDigitsText } from '../../report/numbers.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import type { Advice, Change } from './advice.js';
 import { advisedDocument, fixedDocument } from './advise.js';
-import { otherSize } from './choose-placement.js';
 import { healthSection } from './health-section.js';
 import { fixRolloutSection, rolloutSection } from './rollout-section.js';
 import { routingSection, saferRoutings } from './routing.js';
@@ -34,7 +32,7 @@ import type { Checked } from './variant.js';
 export function adviceReport(advice: Advice, given: Checked, { isBrief = false } = {}): ReportOfCommand {
   const content = new RunList();
   const addRun = (document: Document): number => content.add(stringify(document), []);
-  const { health, tradeOffs, rejected, size } = advice;
+  const { health, tradeOffs, rejected } = advice;
   const { assumedLeader } = advice;
   const start =
     assumedLeader === undefined ? given.document : changed(given.document, { 'cluster.leader': assumedLeader });
@@ -43,7 +41,7 @@ export function adviceReport(advice: Advice, given: Checked, { isBrief = false }
   const tried = [...besidesFix(advice), ...tradeOffs, ...rejected];
   const [first, ...others] = [
     ...(isHealthy ? [] : [healthSection(advice, given.document, addRun)]),
-    ...(isHealthy || tried.length > 0 || size !== undefined ? [changesSection(advice, fixed, addRun)] : []),
+    ...(isHealthy || tried.length > 0 ? [changesSection(advice, fixed, addRun)] : []),
     ...fixRolloutSection(advice, given.scenario),
     ...tried.flatMap((change) => [
       ...stallsSection(change, advice),
@@ -71,12 +69,11 @@ function besidesFix({ changes }: Advice): readonly Change[] {
 
 /** The main section: the best change as its headline, and a table of all changes that were tried. */
 function changesSection(advice: Advice, fixed: Checked, addRun: (document: Document) => number): ReportSection {
-  const { scenario, health, tradeOffs, rejected, size, runs } = advice;
+  const { scenario, health, tradeOffs, rejected, runs } = advice;
   const changes = besidesFix(advice);
   const isHealthy = health.status === 'healthy';
   const documentOf = (change: Change): Document => {
     if (change.timeouts) return withLeaderCrash(fixed.document, change.timeouts);
-    if (change.kind === 'members') return otherSize(fixed)[0]![1];
     return advisedDocument(fixed.document, [...triedWith(change, changes), change]);
   };
   const row = (change: Change, verdict: string): SectionRow => ({
@@ -93,7 +90,6 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
     ...changes.map((change) => row(change, change.needsPatchedClient ? 'with a patch' : 'yes')),
     ...tradeOffs.map((change) => row(change, 'a trade-off')),
     ...rejected.map((change) => row(change, change.rollout ? 'not safe' : 'no')),
-    ...(size === undefined ? [] : [row(size, 'your choice')]),
   ];
   const [best, ...others] = changes;
   return {
@@ -120,7 +116,6 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
       advice.assumedLeader === undefined
         ? ''
         : `The scenario names no leader, and an election can choose ${advice.assumedLeader}. So "before" is with that member as the leader.`,
-      size === undefined ? '' : membersText(size),
       `${situationText(advice)} This is from ${countText(runs)} runs without the scenario's faults. Differences have their 95 % intervals.`,
     ].filter((note) => note !== ''),
   };
@@ -167,7 +162,7 @@ function instructionText({ kind, to, timeouts, rollout }: Change): string {
 
 export function shortName({ kind, to, timeouts }: Change): string {
   if (timeouts) return `timeouts ${timeoutsText(timeouts)}`;
-  return kind === 'members' ? `${to} members` : `${kind} ${to}`;
+  return `${kind} ${to}`;
 }
 
 function gainText(change: Change): string {
@@ -221,15 +216,6 @@ function afterElectionText({ afterElection = [] }: Change): string {
     return `${after > before ? '+' : ''}${Number((after - before).toPrecision(2))} ms`;
   });
   return [...cases].map(([gain, own]) => `${gain} if ${eitherOf(own.map(({ leader }) => leader))} leads`).join(', ');
-}
-
-function membersText(change: Change): string {
-  const { to, outcome } = change;
-  const caveat = caveatClause(outcome ? [outcome] : []);
-  return sentences(
-    to === '5' ? 'Of five members two may fail, not just one.' : 'Of three members only one may fail, not two.',
-    caveat && `The latency is ${afterAndBeforeText(change)}${caveat}.`,
-  );
 }
 
 function slowLeaderWarning({ slowLeaders }: Advice): readonly string[] {

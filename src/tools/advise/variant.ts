@@ -92,59 +92,6 @@ export function withLeaderKills(document: Document, { times, everyMs }: { times:
   });
 }
 
-/** Adds two members, as copies of the last two voters. */
-export function withTwoMoreMembers(document: Document): Document {
-  const voters = membersOf(document).filter((member) => member['spare'] !== true);
-  return voters.slice(-2).reduce((grown: Document, { name }) => withCopyOfMember(grown, name), document);
-}
-
-/** Adds a copy of a member, with the same machine, zone and links. */
-function withCopyOfMember(document: Document, name: string): Document {
-  const twin = `${name}-twin`;
-  const members = membersOf(document);
-  const { hosts, placed, links } = networkOf(document);
-  const renamed = (host: string): string => (host === name ? twin : host);
-  const own = links?.filter(({ from, to }) => from === name || to === name);
-  return changed(document, {
-    'cluster.members': [...members, { ...members.find((each) => each.name === name), name: twin }],
-    ...(hosts?.[name] !== undefined && { 'network.hosts': { ...hosts, [twin]: hosts[name] } }),
-    ...(placed?.[name] !== undefined && { 'network.zones.of': { ...placed, [twin]: placed[name] } }),
-    ...(own && {
-      'network.links': [...links!, ...own.map((link) => ({ ...link, from: renamed(link.from), to: renamed(link.to) }))],
-    }),
-  });
-}
-
-interface LinkData extends Data {
-  readonly from: string;
-  readonly to: string;
-}
-
-/** Removes members, with their endpoints and network settings. */
-export function withoutMembers(document: Document, names: readonly string[]): Document {
-  const { hosts, placed, links } = networkOf(document);
-  const { endpoints } = mapAt(document, 'client');
-  const stays = (name: string): boolean => !names.includes(name);
-  const kept = (of: Data): Data => Object.fromEntries(Object.entries(of).filter(([name]) => stays(name)));
-  return changed(document, {
-    'cluster.members': membersOf(document).filter(({ name }) => stays(name)),
-    ...(endpoints !== undefined && { 'client.endpoints': String(endpoints).split(/ *, */).filter(stays) }),
-    ...(hosts && { 'network.hosts': kept(hosts) }),
-    ...(placed && { 'network.zones.of': kept(placed) }),
-    ...(links && { 'network.links': links.filter(({ from, to }) => stays(from) && stays(to)) }),
-  });
-}
-
-/** The network settings that name single hosts. `placed` maps each host to its zone. */
-function networkOf(document: Document): { hosts?: Data; placed?: Data; links?: readonly LinkData[] } {
-  const { hosts, zones, links } = mapAt(document, 'network') as {
-    hosts?: Data;
-    zones?: { of?: Data };
-    links?: LinkData[];
-  };
-  return { ...(hosts && { hosts }), ...(zones?.of && { placed: zones.of }), ...(links && { links }) };
-}
-
 /** @param document from `calmDocument`, which makes the members a list */
 function membersOf(document: Document): readonly MemberData[] {
   return mapAt(document, 'cluster')['members'] as readonly MemberData[];

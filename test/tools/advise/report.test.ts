@@ -67,7 +67,6 @@ const ADVICE: Advice = {
   changes: [TIMEOUTS, latency('leader', 'm2', [30, 20, 1])],
   rejected: [latency('balancer', 'nearest', [20, 19.5, 0.1])],
   slowLeaders: [],
-  size: { ...latency('members', '5', [9.02, 8.3, 1.95]), outcome: { kind: 'no-significant-difference' } },
   timeouts: [
     { whose: 'today', heartbeatMs: 100, electionMs: 1000, outage: around(1.12, 0.1) },
     { whose: 'advice', ...SHORT, outage: around(0.56, 0.05) },
@@ -107,26 +106,13 @@ test('the advice report leads with the main change, gives its commands, and embe
 });
 
 test('the advice report says "Nothing to gain" if there are no changes', () => {
-  const nothing = { ...ADVICE, changes: [], rejected: [], size: undefined, timeouts: [] };
+  const nothing = { ...ADVICE, changes: [], rejected: [], timeouts: [] };
   expect(adviceReport(nothing, today).sections).toMatchObject([
     { answer: 'Nothing to gain: leave everything as it is.' },
   ]);
 });
 
 const textOf = (changes: Partial<Advice>): string => printed(adviceReport({ ...ADVICE, ...changes }, today).sections);
-
-test('the advice report marks a difference that is not significant', () => {
-  expect(textOf({})).toMatch(/no\s+significant\s+difference/);
-});
-
-test.for([
-  [105.2, 104.9, '105 ms either way'],
-  [20, 20.01, '20.0 ms either way'],
-  [105.2, 106.1, '106 ms instead of 105 ms'],
-] as const)('a latency change from %d to %d ms is described as "%s"', ([before, after, words]) => {
-  const size = { ...ADVICE.size!, ...latency('members', '5', [before, after, 2]) };
-  expect(textOf({ size }).replace(/\s+/g, ' ')).toContain(`The latency is ${words},`);
-});
 
 test('the advice report neither recommends a trade-off nor predicts a yearly rate of spurious elections', () => {
   const text = textOf({ changes: [], tradeOffs: [TIMEOUTS] });

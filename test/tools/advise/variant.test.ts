@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Document } from '../../../src/scenario/change.js';
 import { situationOf } from '../../../src/tools/advise/situation.js';
-import {
-  calmDocument,
-  withLeaderKills,
-  withoutMembers,
-  withSteadyDisks,
-  withTimeouts,
-  withTwoMoreMembers,
-} from '../../../src/tools/advise/variant.js';
+import { calmDocument, withLeaderKills, withSteadyDisks, withTimeouts } from '../../../src/tools/advise/variant.js';
 import { resolved } from '../../run/scenarios.js';
 
 const SLOW = { fsync: '1ms', 'slow-phases': { fsync: '500ms', between: '1h', lasting: '1m' } };
@@ -47,15 +40,6 @@ describe('variants of a scenario', () => {
     expect(phasesOf(withSteadyDisks(ZONES))).toBeUndefined();
     expect(phasesOf(withSteadyDisks(ZONES, 'm1'))).toBeUndefined();
     expect(phasesOf(withSteadyDisks(ZONES, 'm2'))!.between).toEqual({ kind: 'constant', valueUs: 0 });
-  });
-
-  it('can add two members at the locations of existing members, and remove them again', () => {
-    const grown = withTwoMoreMembers(ZONES);
-    const { cluster, network } = read(grown);
-    expect(cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3', 'm2-twin', 'm3-twin']);
-    expect(network.hosts.slice(0, 5).map(({ zone }) => zone)).toEqual(['a', 'a', 'b', 'a', 'b']);
-    expect(network.config.links['m3-twin->m1']!.delayUs).toBe(7000);
-    expect(read(withoutMembers(grown, ['m2-twin', 'm3-twin']))).toEqual(read(ZONES));
   });
 
   it('can crash the leader repeatedly, with a restart before each further crash', () => {
