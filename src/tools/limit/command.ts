@@ -30,7 +30,7 @@ export const limitCommand = () =>
     .addOption(expectOption('api_latency_p99 < 1s'))
     .option(
       '--replications <n>',
-      `number of runs that must all pass at the limit; default: the scenario's, else ${REPLICATIONS} (example: --replications 10)`,
+      `number of runs that must all pass at the limit; default: the scenario's, else ${REPLICATIONS}, and 20 if the results vary enough to cross the bound (example: --replications 10)`,
       positiveCount,
     )
     .addOption(

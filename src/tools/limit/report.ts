@@ -88,7 +88,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
       sentences(
         replications === 1
           ? 'Each value has one run.'
-          : `Each row has the worst of its seeds. The search uses one; the limit and the scenario's own value have to pass with all ${replications}.`,
+          : `Each row has the worst of its seeds. The search uses one; the limit and the scenario's own value have to pass with at least ${replications}.`,
         tried.some(({ runs }) => runs.some(isStopped))
           ? 'Runs that had failed were stopped, except next to the limit.'
           : '',

@@ -81,12 +81,20 @@ function expectedLimit({ passes, fails }: Bracket, tried: readonly Tried[]): num
 export function decidingValues<Of extends Tried>({ range, isLoad }: Search, tried: readonly Of[]): readonly Of[] {
   /** Whether both neighbours pass. Anything below the lightest load is assumed to pass. */
   const isInside = (i: number): boolean => (tried[i - 1]?.passes ?? isLoad) && tried[i + 1]?.passes === true;
-  // The spread is doubled, since a few seeds underestimate it.
-  const margin = 2 * Math.max(...tried.map(({ passes, spread }) => (passes ? spread : 0)));
   return tried.filter(
-    ({ passes, value, strain }, i) => passes && (!isInside(i) || value === range.own?.value || strain + margin > 1),
+    (each, i) => each.passes && (!isInside(i) || each.value === range.own?.value || each.strain + marginOf(tried) > 1),
   );
 }
+
+/** How far another seed may take a strain. The spread is doubled, since a few seeds underestimate it. */
+export function marginOf(tried: readonly Tried[]): number {
+  return 2 * Math.max(...tried.map(({ passes, spread }) => (passes ? spread : 0)));
+}
+
+/** With a smaller margin, further seeds could move the limit by only a few percent. */
+export const MIN_CONFIRMED_MARGIN = 0.05;
+/** A limit that fails with one seed in six passes this many seeds with a probability of under 3 %. */
+export const CONFIRMING_SEEDS = 20;
 
 /** The relative error up to which a value fits a trend. */
 const TREND_TOLERANCE = 0.2;
