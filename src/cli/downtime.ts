@@ -15,7 +15,7 @@ import type { DrillOutput } from '../host/jobs/study.js';
 import { toJson } from '../report/json.js';
 import { significantDigitsText } from '../report/numbers.js';
 import { spanText } from '../words/duration.js';
-import { listed } from '../words/list.js';
+import { listed, sentences } from '../words/list.js';
 import { UsageError } from './failure.js';
 import { printStderr } from './output/output.js';
 import type { ValidScenario } from './scenario-file.js';
@@ -106,12 +106,18 @@ export function withDowntime(
     ({ kind, perYear, repairSec }) => `each ${kind} fails ${perYear} times per year, for ${spanText(repairSec)}`,
   );
   const totals = downtimes.map(
-    ({ name, total }) => `${minutesText(total)} min${downtimes.length > 1 ? ` with ${name}` : ''}`,
+    ({ name, total, isUpperBound }) =>
+      `${isUpperBound ? 'at most ' : ''}${minutesText(total)} min${downtimes.length > 1 ? ` with ${name}` : ''}`,
   );
   const section: ReportSection = {
     question: ['For how many minutes per year are writes unavailable?'],
     answer: `Time without writes per year: ${listed(totals)}.`,
-    reason: `With your rates: ${rateTexts.join('; ')}.`,
+    reason: sentences(
+      `With your rates: ${rateTexts.join('; ')}.`,
+      downtimes.some(({ isUpperBound }) => isUpperBound)
+        ? 'An upper bound charges the whole repair for a client that was still without writes at the end of its drill.'
+        : '',
+    ),
     table: {
       head: ['minutes per year', ...downtimes.map(({ name }) => name)],
       rows: [

@@ -64,3 +64,8 @@ export function readableUnit(unit: string, largest: number): { readonly unit: st
     size: 1000 ** prefixes.length,
   };
 }
+
+/** ` in two of five runs`, to follow a statement that does not hold for all runs; otherwise empty. */
+export function inSomeRuns(runs: number, allRuns: number): string {
+  return runs === allRuns ? '' : ` in ${countWord(runs)} of ${counted(allRuns, 'run')}`;
+}

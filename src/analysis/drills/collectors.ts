@@ -1,5 +1,5 @@
 /*
- * What the runs of a drill observe. jobs/worker.ts gives these collectors to the jobs that a study (study/study.ts) asks for.
+ * What the runs of a drill observe. jobs/worker.ts gives these collectors to the jobs that a study (host/jobs/study.ts) asks for.
  *
  * Terms:
  * - A *drill* injects one standard failure, such as a leader crash, into a scenario. The failure consists of one or more faults,

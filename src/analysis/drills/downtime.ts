@@ -29,6 +29,8 @@ export interface Downtime {
   /** A second failure during a repair. */
   readonly overlapping: number;
   readonly total: number;
+  /** Set if a client was still without writes at the end of a drill. The whole repair is charged for it, but TCP may give up sooner. */
+  readonly isUpperBound?: true;
 }
 
 const YEAR_SEC = 365.25 * 86_400;
@@ -98,13 +100,17 @@ export function downtimeOf(
   });
 
   // Failovers. Only one component of each kind has the leader, so `perYear` is not multiplied by the number of components.
+  const isSurvived = (kind: FailureRate['kind']): boolean =>
+    !fatal.some((each) => each.kind === kind && each.site.members.length > 0);
+  const isUpperBound = rates.some(
+    ({ kind }) => isSurvived(kind) && impacts(kind).some((each) => each.isStillWithoutWrites),
+  );
   const failover = rates.map(({ kind, perYear, repairSec }) => {
     // A client that is still without writes at the end of a drill waits for the repair.
     const seconds = impacts(kind).map(({ isStillWithoutWrites, withoutWritesSec = 0 }) =>
       isStillWithoutWrites ? repairSec : Math.min(withoutWritesSec, repairSec),
     );
-    const isSurvived = !fatal.some((each) => each.kind === kind && each.site.members.length > 0);
-    return [kind, isSurvived ? (perYear * sum(seconds)) / seconds.length / 60 : 0] as const;
+    return [kind, isSurvived(kind) ? (perYear * sum(seconds)) / seconds.length / 60 : 0] as const;
   });
 
   // Failures that stop writes only in combination.
@@ -115,5 +121,6 @@ export function downtimeOf(
     untilRepair: Object.fromEntries(untilRepair),
     overlapping,
     total: overlapping + sum([...failover, ...untilRepair], ([, each]) => each),
+    ...(isUpperBound && { isUpperBound }),
   };
 }

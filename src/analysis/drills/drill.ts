@@ -39,6 +39,10 @@ export interface Injection {
   readonly stays?: boolean;
   /** Whether the faults never end. Otherwise the run goes on until they have. */
   readonly isPermanent?: boolean;
+  /** Whether connections to the target go silent without being closed. Clients then depend on keepalive pings to notice. */
+  readonly isSilent?: boolean;
+  /** Set if a zone was to be lost, but the target is in none, so that only its machine is. */
+  readonly lacksZone?: true;
   /** Extra time to keep the run going for late effects, such as a client's back-off, beyond an election and request timeouts. */
   readonly patienceUs?: number;
   /** Whether an API server loses its machine or its only member. */

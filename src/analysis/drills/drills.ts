@@ -75,6 +75,7 @@ export const drills: readonly Drill[] = [
     plan: (scenario) => ({
       ...onLeader(scenario, { action: 'power-off', for: '60s' }),
       takesApiserver: takesApiserver(scenario),
+      isSilent: true,
       // Clients back off for up to as long as the outage has lasted.
       patienceUs: MINUTE_US,
     }),
@@ -99,6 +100,7 @@ export const drills: readonly Drill[] = [
       return {
         whom: target,
         faults: [{ action: 'partition', from: 'all', target, for: '60s' }],
+        isSilent: true,
         patienceUs: MINUTE_US,
       };
     },

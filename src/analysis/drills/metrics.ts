@@ -2,16 +2,19 @@ import type { DrillImpact } from '../../run/impact/impact.js';
 import { drillMetricName } from '../../run/measuring/metric-key.js';
 import type { MetricValue } from '../../run/result.js';
 import { DRILL_METRICS } from '../judging/assertions.js';
+import { isMaterial, rankOf } from '../judging/harm.js';
+import type { DrillPlan } from './plan.js';
 
 type Name = (typeof DRILL_METRICS)[number]['name'];
 
 /**
  * Converts the result of a *drill*, a run with a standard failure, into metrics such as `drill.leader-dies.no_writes`. A duration
  * that had not ended when the run did is marked as a lower bound.
- *
- * @param failure the drill's name
  */
-export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Record<string, MetricValue>> {
+export function drillMetrics(
+  { drill: failure, lacksZone }: Pick<DrillPlan, 'drill' | 'lacksZone'>,
+  impact: DrillImpact,
+): Readonly<Record<string, MetricValue>> {
   // Without values, a drill that did not take place passes no assertion and wins no comparison.
   if (impact.notInjected !== undefined) return {};
 
@@ -44,6 +47,7 @@ export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Rec
         {
           value,
           unit,
+          ...(lacksZone && { lacksZone }),
           ...(isLowerBoundByName[name] && { isLowerBound: true }),
           ...(name === 'p99' && impact.loss),
           ...(name === 'no_writes' && impact.isThin && { isThin: true }),
@@ -53,4 +57,23 @@ export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Rec
     ];
   });
   return Object.fromEntries(measured);
+}
+
+/** The worst harm first, as in judging/harm.ts. Only `recovery` comes last, since a cluster that stays a little slower never recovers. */
+const HARM_METRICS = (
+  ['no_writes', 'no_controllers', 'lost_leases', 'overdue_leases', 'failed_requests', 'late_events'] as const
+).toSorted((a, b) => rankOf(a) - rankOf(b));
+
+export type HarmReader = (metric: (typeof HARM_METRICS)[number] | 'recovery') => number;
+
+/**
+ * Compares what clients suffer in two drills, by the worst harm that differs enough to matter.
+ *
+ * @returns a positive number if the first is worse, a negative one if the second is, and otherwise 0
+ */
+export function compareHarm(one: HarmReader, other: HarmReader): number {
+  const decisive = [...HARM_METRICS, 'recovery' as const].find((metric) =>
+    isMaterial(metric, one(metric), other(metric)),
+  );
+  return decisive === undefined ? 0 : one(decisive) - other(decisive);
 }

@@ -1,5 +1,5 @@
 /*
- * Plans the run of one drill on one scenario: which faults are injected, and how long the run goes on. study/study.ts calls
+ * Plans the run of one drill on one scenario: which faults are injected, and how long the run goes on. host/jobs/study.ts calls
  * `planDrill` for each drill, and runs the plans.
  *
  * A *drill* is a standard failure, such as a leader crash (drills.ts). For a given scenario it returns an *injection*: the faults
@@ -45,6 +45,9 @@ export interface DrillPlan {
   readonly isFromStart: boolean;
   /** Whether an API server loses its machine or its only member. */
   readonly takesApiserver: boolean;
+  /** As in `Injection`. */
+  readonly isSilent?: boolean | undefined;
+  readonly lacksZone?: true | undefined;
   /** When the run may end early. Undefined if it has a fixed length. */
   readonly earliestEnd: EarliestEnd | undefined;
   /** The same failure elsewhere, such as in another zone. All are run, and the worst is shown. */
@@ -91,6 +94,8 @@ function planOf(drill: Drill, injection: Injection, { scenario, set }: PreparedS
     stays,
     isFromStart,
     takesApiserver: injection.takesApiserver ?? false,
+    isSilent: injection.isSilent,
+    lacksZone: injection.lacksZone,
     earliestEnd: stays ? undefined : earliestEndOf(injection, scenario),
   };
 }

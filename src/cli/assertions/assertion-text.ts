@@ -131,7 +131,8 @@ export function findingText(
   // A value is also a lower bound if it has too few samples (`isThin`), or if the run ended before the measured duration did.
   if (isLowerBound)
     return `over ${amountText(value, unit)} in ${run.name}: ${isThin ? TOO_THIN : 'it was still going on when the run ended'}`;
-  if (finding.kind === 'value') return `${amountText(value, unit)} in ${run.name}`;
+  const scope = finding.found.lacksZone ? ', which lost only one machine, and no zone' : '';
+  if (finding.kind === 'value') return `${amountText(value, unit)} in ${run.name}${scope}`;
 
   // The assertion fails only once the requests that were still unanswered at the end of the run are counted.
   const { withUnanswered } = finding.found;

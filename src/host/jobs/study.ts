@@ -12,11 +12,13 @@
  * `run` is the usual entry point. `ask` is the layer below it, for commands that build their own jobs.
  */
 
+import { maxIndex } from 'd3-array';
 import type { Drill, DrillBaseline, DrillPlan, DrillResult, PreparedScenario } from '../../analysis/drills/index.js';
-import { drillMetrics } from '../../analysis/drills/metrics.js';
+import { compareHarm, drillMetrics, type HarmReader } from '../../analysis/drills/metrics.js';
+import { mayLackPings, PINGS, pingsText, recoveryWithPings, troubleSecOf } from '../../analysis/drills/pings.js';
 import { planDrill, watchedFor } from '../../analysis/drills/plan.js';
 import { prepareForDrills } from '../../analysis/drills/prepare.js';
-import { isMaterial } from '../../analysis/judging/harm.js';
+import { drillMetricName } from '../../run/measuring/metric-key.js';
 import type { ProbedRun } from '../../run/measuring/probes/index.js';
 import { mean } from '../../run/statistics/statistics.js';
 import type { Choices } from '../../scenario/index.js';
@@ -77,6 +79,8 @@ export interface DrillRow {
   readonly seen: readonly DrillResult[];
   /** A remark for the user, such as which zone was the worst one to lose. */
   readonly note?: string;
+  /** Set if the clients recover late for lack of keepalive pings: how long the slowest run takes with them, s. */
+  readonly withPingsSec?: number | undefined;
   /** If the failure was tried in several zones: for each replication, whether the runs up to it would have chosen this zone too. */
   readonly isWorstUpTo?: readonly boolean[];
 }
@@ -216,7 +220,7 @@ export class Study {
         // With `onlyDrills` there is no plain run, so start from the few metrics that the baseline run has kept.
         const metrics = { ...(plainRun?.metrics ?? output?.baseline[r]?.warnedMetrics) };
         for (const row of output?.rows ?? []) {
-          Object.assign(metrics, drillMetrics(row.plan.drill, row.seen[r]!.impact));
+          Object.assign(metrics, drillMetrics(row.plan, row.seen[r]!.impact));
         }
         return { ...plainRun, replication, metrics };
       });
@@ -256,16 +260,36 @@ export class Study {
     await this.ask('failure', jobs, (seen, index) => {
       const { studyCase, attempt, r } = runs[index]!;
       attempt.seen[r] = seen;
-      onResult?.(studyCase, { metrics: drillMetrics(attempt.plan.drill, seen.impact) }, attempt.plan);
+      onResult?.(studyCase, { metrics: drillMetrics(attempt.plan, seen.impact) }, attempt.plan);
     });
 
     // 4. Report the worst attempt of each drill.
-    return planned.map(({ applicable, leftOut }, i) => ({
-      drilled: prepared[i]!,
-      baseline: baselines[i]!,
-      rows: applicable.map(worstAttempt),
-      leftOut,
-    }));
+    const outputs = planned.map(async ({ applicable, leftOut }, i): Promise<DrillOutput> => {
+      const context = { studyCase: cases[i]!, drilled: prepared[i]!, baseline: baselines[i]!, replications };
+      const rows = await Promise.all(applicable.map((each) => this.withPingsTried(worstAttempt(each), context)));
+      return { drilled: context.drilled, baseline: context.baseline, rows, leftOut };
+    });
+    return Promise.all(outputs);
+  }
+
+  /** Repeats the slowest run of a drill with keepalive pings, if their lack may explain it. */
+  private async withPingsTried(
+    row: DrillRow,
+    {
+      studyCase,
+      drilled,
+      baseline,
+      replications,
+    }: Pick<DrillOutput, 'drilled' | 'baseline'> & { studyCase: StudyCase; replications: readonly number[] },
+  ): Promise<DrillRow> {
+    const r = maxIndex(row.seen, ({ impact }) => troubleSecOf(impact));
+    const { impact } = row.seen[r]!;
+    if (!mayLackPings(drilled.scenario, row.plan, impact)) return row;
+    const { drill: name, set, earliestEnd } = row.plan;
+    const failure = { name, baseline: baseline[r]!, earliestEnd };
+    const job = { ...studyCase, set: [...set, ...PINGS], replication: replications[r]!, failure, availability: true };
+    const [seen] = await this.ask('failure', [{ ...job, title: `${name} with keepalive pings` }]);
+    return { ...row, withPingsSec: recoveryWithPings(seen!.impact, impact) };
   }
 
   /** Runs every replication of every case. The result is indexed by case, then by replication. */
@@ -279,6 +303,11 @@ export class Study {
     const perCase = replications.length;
     return cases.map((_, i) => results.slice(i * perCase, (i + 1) * perCase));
   }
+}
+
+/** What a reader of a drill's numbers has to know: how the scenario was changed, what exactly failed, and whether pings would help. */
+export function drillNotesOf({ drilled, rows }: DrillOutput): readonly string[] {
+  return [...drilled.notes, ...rows.map(({ note = '' }) => note), pingsText(rows)].filter((note) => note !== '');
 }
 
 /** Splits the drills into those that apply to a scenario and those that do not. */
@@ -302,7 +331,7 @@ function worstAttempt({ attempts, caveat }: PlannedDrill): DrillRow {
   const worstOfFirst = (count?: number): Attempt =>
     attempts
       .map(({ plan, seen }): Attempt => ({ plan, seen: seen.slice(0, count) }))
-      .reduce((worst, attempt) => (isWorse(attempt, worst) ? attempt : worst));
+      .reduce((worst, attempt) => (compareHarm(meansOf(attempt), meansOf(worst)) > 0 ? attempt : worst));
   const { plan, seen } = worstOfFirst();
 
   let choice = '';
@@ -311,28 +340,17 @@ function worstAttempt({ attempts, caveat }: PlannedDrill): DrillRow {
     choice = `Of the zones ${listed(zones)}, ${plan.noun} is the worst.`;
   }
 
+  const machine = plan.lacksZone ? `${plan.whom} is in no zone, so ${plan.drill} powers off only its machine.` : '';
+
   // Reports run this plan again to record it. That run can stop where the longest replication did.
   const watchedUs = 1e6 * Math.max(...seen.map(({ impact }) => impact.watchedSec));
-  const row = { plan: watchedFor(plan, watchedUs), seen, note: sentences(choice, caveat) };
+  const row = { plan: watchedFor(plan, watchedUs), seen, note: sentences(machine, choice, caveat) };
   return attempts.length === 1 ? row : { ...row, isWorstUpTo: seen.map((_, i) => worstOfFirst(i + 1).plan === plan) };
 }
 
-/** Drill metrics, most harmful first. Recovery is last, since a cluster that stays a little slower never recovers. */
-const SEVERITY = ['no_writes', 'no_controllers', 'lost_leases', 'failed_requests', 'late_events', 'recovery'];
-
-/** Compares two attempts by the most harmful metric in which they differ enough to matter. */
-function isWorse(attempt: Attempt, other: Attempt): boolean {
-  for (const metric of SEVERITY) {
-    const value = meanOf(attempt, metric);
-    const otherValue = meanOf(other, metric);
-    if (isMaterial(metric, value, otherValue)) return value > otherValue;
-  }
-  return false;
-}
-
-function meanOf({ plan, seen }: Attempt, metric: string): number {
-  const key = `drill.${plan.drill}.${metric}`;
-  return mean(seen.map(({ impact }) => drillMetrics(plan.drill, impact)[key]?.value ?? 0));
+function meansOf({ plan, seen }: Attempt): HarmReader {
+  return (metric) =>
+    mean(seen.map(({ impact }) => drillMetrics(plan, impact)[drillMetricName(plan.drill, metric)]?.value ?? 0));
 }
 
 interface Deferred<T> {

@@ -1,5 +1,5 @@
 /*
- * Decides whether latency has settled at a new level after a fault. Drills (drills/impact.ts) and the verdict of a run
+ * Decides whether latency has settled at a new level after a fault. Drills (impact.ts) and the verdict of a run
  * (experiments/lasting-effect.ts) call it, so that both mean the same by "permanent".
  *
  * Example: a cluster in three sites loses one of its two near members. Every commit now needs the far member, and the mean latency
@@ -89,12 +89,22 @@ export function lastingChangeOf(
   return isHigher || isLower ? { beforeMs, afterMs: meanLatencyMs(recent)! } : undefined;
 }
 
-/** The median latencies before and after, if more than half of the runs have a lasting change. */
-export function usualLastingChange(ofRuns: readonly (LastingChange | undefined)[]): LastingChange | undefined {
-  const changes = ofRuns.filter((change) => change !== undefined);
-  if (2 * changes.length <= ofRuns.length) return undefined;
+/** A lasting change that `runs` of `allRuns` runs have. */
+export interface SharedChange extends LastingChange {
+  readonly runs: number;
+  readonly allRuns: number;
+}
+
+/** The median latencies of the runs whose latency has risen for good, or else of those in which it has fallen. */
+export function sharedLastingChange(ofRuns: readonly (LastingChange | undefined)[]): SharedChange | undefined {
+  const all = ofRuns.filter((change) => change !== undefined);
+  const rises = all.filter(({ beforeMs, afterMs }) => afterMs > beforeMs);
+  const changes = rises.length > 0 ? rises : all;
+  if (changes.length === 0) return undefined;
   return {
     beforeMs: median(changes.map(({ beforeMs }) => beforeMs)),
     afterMs: median(changes.map(({ afterMs }) => afterMs)),
+    runs: changes.length,
+    allRuns: ofRuns.length,
   };
 }

@@ -19,6 +19,7 @@ import type { OptionsOf } from '../../cli/command.js';
 import { checkRates, withDowntime } from '../../cli/downtime.js';
 import { settingsOf } from '../../cli/options.js';
 import { manifestJson } from '../../cli/output/manifest.js';
+import { printStderr } from '../../cli/output/output.js';
 import { filesFor } from '../../cli/output/report-file.js';
 import { Destination } from '../../cli/output/results.js';
 import { version } from '../../cli/package-info.js';
@@ -26,7 +27,7 @@ import { jobOf, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
 import { sectionsText } from '../../explain/report/section-text.js';
-import { firstReplications } from '../../host/jobs/study.js';
+import { drillNotesOf, firstReplications } from '../../host/jobs/study.js';
 import { figureSvg, paperSvg } from '../../report/figures/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
@@ -65,6 +66,8 @@ export default async function drill(
   });
   const output = runs!.drills!;
   const rows = output.rows.map(summaryOf);
+  // JSON and CSV have no place for the notes below the table.
+  if (options.format !== 'table') for (const note of drillNotesOf(output)) printStderr(note);
   const baseReport = drillReport(job.text, output);
   // With --failure-rate, this adds an estimate of the downtime.
   const { report, files } = withDowntime(baseReport, [{ name: valid.scenario.name, drills: output }], options);

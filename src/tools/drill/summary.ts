@@ -9,7 +9,7 @@ import type { DrillImpact, DrillResult } from '../../analysis/drills/index.js';
 import type { Estimate } from '../../analysis/statistics/estimate.js';
 import type { DrillRow } from '../../host/jobs/study.js';
 import { csvOf } from '../../report/csv.js';
-import { isNoticeablyHigher, type LastingChange, usualLastingChange } from '../../run/impact/lasting-change.js';
+import { isNoticeablyHigher, type SharedChange, sharedLastingChange } from '../../run/impact/lasting-change.js';
 import type { StuckClient } from '../../run/measuring/availability.js';
 import { confidenceInterval, median } from '../../run/statistics/statistics.js';
 import { durationText } from '../../words/duration.js';
@@ -19,6 +19,8 @@ export interface MetricSummary extends Estimate {
   readonly median: number;
   readonly least: number;
   readonly most: number;
+  /** The number of runs in which it is above 0. */
+  readonly affected: number;
 }
 
 /** What users see of one failure. Metrics are undefined where there is nothing to measure. */
@@ -32,6 +34,8 @@ export interface DrillSummary {
   readonly withoutWritesSec: MetricSummary | undefined;
   /** Whether writes still waited at the end of most runs, so that the median is a lower bound. */
   readonly isStillWithoutWrites: boolean;
+  /** In how many runs writes still waited at the end. */
+  readonly stillWithoutWrites: number;
   /** The part of `withoutWritesSec` in which the cluster itself could not take writes. */
   readonly clusterOutageSec: MetricSummary | undefined;
   /** Set if, in the median run, a client waited much longer than the cluster's outage lasted. */
@@ -70,8 +74,8 @@ export interface DrillSummary {
   readonly replications: number;
   /** Whether the failure is permanent, so that no recovery is expected. */
   readonly stays: boolean;
-  /** The medians of the levels before and after, if the latency has settled at a new level in most runs. */
-  readonly lastingChange: LastingChange | undefined;
+  /** The medians of the levels before and after, and the number of runs in which the latency has settled at a new level. */
+  readonly lastingChange: SharedChange | undefined;
   /** What could not be injected, from the first run in which the failure did not fully take place. */
   readonly notInjected?: DrillImpact['notInjected'];
   /** How long the runs went on after the failure: the shortest of those that did not recover, or else the longest. */
@@ -92,6 +96,7 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     .map(({ impact }) => impact)
     .sort((a, b) => (a.withoutWritesSec ?? 0) - (b.withoutWritesSec ?? 0));
   const recovered = seen.filter(({ impact }) => impact.recoverySec !== undefined).length;
+  const stillWithoutWrites = seen.filter(({ impact }) => impact.isStillWithoutWrites).length;
   return {
     failure: plan.drill,
     title: plan.title,
@@ -101,7 +106,8 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
       ({ withoutWritesSec }) => withoutWritesSec,
       ({ isStillWithoutWrites, isThin }) => isStillWithoutWrites || isThin,
     ),
-    isStillWithoutWrites: 2 * seen.filter(({ impact }) => impact.isStillWithoutWrites).length > seen.length,
+    isStillWithoutWrites: 2 * stillWithoutWrites > seen.length,
+    stillWithoutWrites,
     clusterOutageSec: metric(
       ({ clusterOutageSec }) => clusterOutageSec,
       ({ isStillWithoutWrites, isThin, stuck }) => (isStillWithoutWrites && !stuck) || isThin,
@@ -135,12 +141,12 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     replications: seen.length,
     stays: plan.stays,
     notInjected: seen.find(({ impact }) => impact.notInjected)?.impact.notInjected,
-    lastingChange: usualLastingChange(seen.map(({ impact }) => impact.lastingChange)),
+    lastingChange: sharedLastingChange(seen.map(({ impact }) => impact.lastingChange)),
     watchedSec: unrecovered.length > 0 ? Math.min(...watched(unrecovered)) : Math.max(0, ...watched(seen)),
   };
 }
 
-/** Whether the cluster works again, but stays slower for good. */
+/** Whether, in some runs, the cluster works again, but stays slower for good. */
 export function isPermanentlySlower({ lastingChange, isStillAbsent }: DrillSummary): boolean {
   return lastingChange !== undefined && lastingChange.afterMs > lastingChange.beforeMs && !isStillAbsent;
 }
@@ -162,6 +168,7 @@ function metricSummaryOf(
     median: median(values),
     least: Math.min(...values),
     most: Math.max(...values),
+    affected: values.filter((value) => value > 0).length,
   };
 }
 
@@ -217,16 +224,16 @@ export function absenceText({ withoutControllersSec: metric, isStillAbsent }: Dr
   return usual === worst ? `over ${worst} s` : `${usual} s (>${worst})`;
 }
 
-export const PERMANENT = 'permanent';
-
+/** The metric `recovery`. It is `permanent` only if it is a lower bound in most runs, and the cluster works at a new level. */
 export function recoveryText(row: DrillSummary): string {
-  const { recoverySec, usualRecoverySec, recovered, replications, stays, watchedSec } = row;
-  if (isPermanentlySlower(row)) return PERMANENT;
-  if (row.hasOverloadedStream && !(stays && isSlower(row))) return `over ${secondsDigits(recoverySec!.median)} s`;
-  if (stays && (usualRecoverySec === undefined || isSlower(row))) return PERMANENT;
-  if (usualRecoverySec === undefined) return `over ${watchedSec.toFixed(0)} s`;
-  if (recovered < replications) return `${secondsDigits(usualRecoverySec)} s (>${watchedSec.toFixed(0)})`;
-  return recoverySec!.most < 0.05 ? '0 s' : secondsText(recoverySec);
+  const { recoverySec, usualRecoverySec, recovered, replications, stays } = row;
+  const { median, most } = recoverySec!;
+  if (recovered === replications) return most < 0.05 ? '0 s' : secondsText(recoverySec);
+  if (usualRecoverySec !== undefined) return `${secondsDigits(usualRecoverySec)} s (>${secondsDigits(most)})`;
+  const isAtNewLevel =
+    (isPermanentlySlower(row) && 2 * row.lastingChange!.runs > replications) ||
+    (stays && (isSlower(row) || !row.hasOverloadedStream));
+  return isAtNewLevel ? 'permanent' : `over ${secondsDigits(median)} s`;
 }
 
 /** Whether requests take noticeably longer in most runs. */

@@ -16,6 +16,7 @@ const CALM: DrillImpact = {
   during: waiting,
   leaderChanges: 0,
   recoverySec: 0,
+  troubleSec: 14,
   watchedSec: 14,
 };
 

@@ -95,7 +95,7 @@ describe('the verdict of a drill', () => {
     expect(reason).toMatch(/worst.*partition.*90 failed/);
   });
 
-  it('reports a higher p99, but ignores a single run that does not recover', () => {
+  it('reports a higher p99, and does not say "no impact" if a single run does not recover', () => {
     const answer = (...impacts: readonly Partial<DrillImpact>[]) =>
       drillVerdict(
         rowsWith(...impacts)
@@ -105,7 +105,14 @@ describe('the verdict of a drill', () => {
     const slower = { before: { medianMs: 45, p99Ms: 53 }, during: { medianMs: 60, p99Ms: 73 } };
     expect(answer(slower)).toBe('An RTT to the leader that is 10 ms longer raises p99 from 53 ms to 73 ms.');
     expect(answer({}, {}, { recoverySec: undefined })).toBe(
-      'Clients see no impact of an RTT to the leader that is 10 ms longer.',
+      'An RTT to the leader that is 10 ms longer fails no request, but slows some down.',
+    );
+  });
+
+  it('gives an outcome that only some runs have with their share', () => {
+    const [row] = rowsWith({ failedRequests: 9 }, { failedRequests: 4, withoutWritesSec: 2 }, {}).map(summaryOf);
+    expect(drillVerdict([row!]).answer).toBe(
+      'A leader crash causes 2.0 s without writes (in one of three runs) and 4 failed requests (in two of three runs).',
     );
   });
 

@@ -1,0 +1,52 @@
+/*
+ * Finds out whether clients recover late from a drill only because they send no keepalive pings. clientv3 sends none by default, and
+ * then keeps using a member that has gone silent until TCP gives up, after about 16 minutes.
+ *
+ * The drill itself always uses the scenario's own clients. Its slowest run is then repeated with the pings of an API server.
+ */
+
+import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.js';
+import type { DrillImpact } from '../../run/impact/impact.js';
+import { asSettings } from '../../scenario/change.js';
+import { durationText } from '../../words/duration.js';
+import { listed } from '../../words/list.js';
+import type { SteadyScenario } from './drill.js';
+import type { DrillPlan } from './plan.js';
+
+export const PINGS = asSettings({
+  'client.keepalive-time': `${ETCD_KEEPALIVE.keepaliveTimeUs / 1e6}s`,
+  'client.keepalive-timeout': `${ETCD_KEEPALIVE.keepaliveTimeoutUs / 1e6}s`,
+});
+
+/** Pings are worth mentioning if they save this much of the recovery. They cannot help sooner than their timeout. */
+const MIN_SAVING_SEC = ETCD_KEEPALIVE.keepaliveTimeoutUs / 1e6;
+
+/** The time to recover, or its lower bound, s. */
+export function troubleSecOf({ recoverySec, troubleSec = 0 }: DrillImpact): number {
+  return recoverySec ?? troubleSec;
+}
+
+/** Whether it is worth repeating a run with pings. The API servers of the Kubernetes workload always send them. */
+export function mayLackPings({ client, workload }: SteadyScenario, plan: DrillPlan, impact: DrillImpact): boolean {
+  const hasPings = client.keepaliveTimeUs > 0 || workload.kind === 'kubernetes';
+  return !hasPings && plan.isSilent === true && troubleSecOf(impact) > MIN_SAVING_SEC;
+}
+
+/** The time to recover with pings, s; undefined unless it is much shorter than without them. */
+export function recoveryWithPings(withPings: DrillImpact, without: DrillImpact): number | undefined {
+  const { recoverySec } = withPings;
+  return recoverySec !== undefined && troubleSecOf(without) - recoverySec >= MIN_SAVING_SEC ? recoverySec : undefined;
+}
+
+/** Names the failures from which clients recover late, and the settings that help; empty if there is none. */
+export function pingsText(
+  rows: readonly { readonly plan: DrillPlan; readonly withPingsSec?: number | undefined }[],
+): string {
+  const late = rows.filter(({ withPingsSec }) => withPingsSec !== undefined);
+  if (late.length === 0) return '';
+  const times = listed(late.map(({ withPingsSec }) => durationText(1e6 * withPingsSec!)));
+  return (
+    `The clients send no keepalive pings, so they recover late from ${listed(late.map(({ plan }) => plan.noun))}. ` +
+    `With ${listed(PINGS.map(({ path, value }) => `${path}=${value}`))}, the slowest run recovers after ${times}.`
+  );
+}

@@ -1,0 +1,29 @@
+/*
+ * Gives the clients of an imported cluster the keepalive pings of Kubernetes' API servers, if the sources show Kubernetes. Other clients
+ * send none by default. Without pings, a client keeps using a member that has lost power for about 16 minutes.
+ */
+
+import { ETCD_KEEPALIVE } from '../../../model/workload/apiserver/client-settings.js';
+import { type Annotated, derived } from '../annotated.js';
+import type { MeasuredMember } from '../members.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
+import { setupsOf } from '../settings/setups.js';
+import { distributionEvidence } from './distribution.js';
+import { topologyOf } from './topology.js';
+
+/** The keepalive settings for the section `client`; empty if nothing shows Kubernetes. */
+export function keepaliveOf(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): Readonly<Record<string, Annotated>> {
+  const showsKubernetes =
+    parsedInputs.some(({ kind }) => kind === 'etcd-servers' || kind === 'apiserver-scrape') ||
+    distributionEvidence(setupsOf(inputsOfKind(parsedInputs, 'settings'))).length > 0 ||
+    topologyOf(members, parsedInputs).topology !== undefined;
+  if (!showsKubernetes) return {};
+  const setting = (us: number): Annotated => derived(`${us / 1e6}s`, "as in Kubernetes' API servers");
+  return {
+    'keepalive-time': setting(ETCD_KEEPALIVE.keepaliveTimeUs),
+    'keepalive-timeout': setting(ETCD_KEEPALIVE.keepaliveTimeoutUs),
+  };
+}
