@@ -62,6 +62,15 @@ test('the defragmentation of a small database takes six syncs', () => {
   expect(syncsUntil(() => !leader.process!.parts.backend.locked)).toBe(6);
 });
 
+test('a defragmentation takes one more sync if the new file has to grow', () => {
+  const { cluster, client, leader, slowDown, syncsUntil } = atRest();
+  cluster.call(client, put('key', 'large', 1e6));
+  cluster.runFor(1e6);
+  slowDown(leader);
+  leader.maintenance!.defragment(() => {});
+  expect(syncsUntil(() => !leader.process!.parts.backend.locked)).toBe(7);
+});
+
 test('the write that fills 64 MB of the WAL takes three syncs, and the others one', () => {
   const { cluster, client, leader, slowDown } = atRest({ members: 1 });
   slowDown(leader);
