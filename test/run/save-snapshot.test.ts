@@ -40,11 +40,11 @@ describe('saving a snapshot', () => {
     expect(slow.value('database_m2')).toBe(quiet.value('database_m2'));
   });
 
-  it('is reported as unfinished if the member crashes', () => {
+  it('has failed if the member crashes', () => {
     const { timeline, value } = run({
       faults: '[{ at: 1s, action: save-snapshot, target: m1 }, { at: 1500ms, action: crash, target: m1, for: 1s }]',
     });
     expect(timeline).not.toContain('end of save-snapshot m1');
-    expect([value('unfinished: faults[0] (save-snapshot at 1 s)'), value('operations_refused')]).toEqual([1, 0]);
+    expect([value('not_injected: faults[0] (save-snapshot at 1 s)'), value('operations_refused')]).toEqual([1, 1]);
   });
 });

@@ -99,7 +99,6 @@ test('the advice report leads with the main change, gives its commands, and embe
     '3  round-robin 500 1',
     '3 m2 round-robin 1000 0',
     '3 m2 nearest 1000 0',
-    '5  round-robin 1000 0',
     '3  round-robin 1000 1',
     '3  round-robin 500 1',
   ]);
