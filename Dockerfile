@@ -3,7 +3,7 @@
 #   docker build --tag etcdsim .
 #   docker run --rm --user "$(id -u)" --volume "$PWD:/work" etcdsim sweep scenario.yaml --out results
 
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
 # Without the scripts, which would build what is not there yet.
@@ -16,7 +16,7 @@ RUN npm pack \
   && npm ci --prefix package --omit=dev --ignore-scripts \
   && chmod +x package/dist/main.js
 
-FROM node:24-slim
+FROM node:26-slim
 # The first process of a container has to pass signals on.
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends tini \

@@ -72,7 +72,7 @@ function drawSteps(draw, list, first) {
   const queue = first === 'promote-learner' ? ['add-learner', first] : [first];
   const steps = [];
   let atSec = 2;
-  for (const count = draw(2, 3, 4, 5); steps.length < count; ) {
+  for (const count = draw(2, 3, 4, 5); steps.length < count;) {
     const suits = (name) => name !== steps.at(-1)?.action && ACTIONS[name].isPossible(list);
     const action = queue.shift() ?? draw(...Object.keys(ACTIONS).filter(suits));
     const { seconds, ...options } = ACTIONS[action].draw(draw, list, queue[0]);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { judgeHistory, readHistory } from '../src/checking/index.js';
 import { readModel } from '../src/model/forecast/read-model.js';
@@ -170,7 +170,7 @@ describe.each(Object.entries(PARSERS))('the parser for %s', (_, { samples, parse
         .tuple(fc.constantFrom(...samples, ''), fc.array(mutation, { minLength: 1, maxLength: 3 }))
         .map(([text, mutations]) => mutations.reduce((so, mutate) => mutate(so), text));
       const any = fc.oneof({ weight: 5, arbitrary: mutated }, fc.string({ unit: 'binary' }));
-      const property = fc.asyncProperty(any, async (text) => {
+      const property = fc.property(any, async (text) => {
         try {
           await parse(text);
         } catch (error) {

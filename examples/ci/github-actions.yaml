@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - run: npx etcdsim run cluster.yaml --junit run.xml --report run.html
       - run: npx etcdsim drill cluster.yaml --failures "leader-dies,member-restarts" --junit drill.xml --report drill.html

@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - run: npx etcdsim sweep scenario.yaml --shard ${{ matrix.part }}/${{ strategy.job-total }} --out part
       - uses: actions/upload-artifact@v7
@@ -28,7 +28,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - uses: actions/download-artifact@v8
         with: { pattern: part-*, path: parts }

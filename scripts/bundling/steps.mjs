@@ -2,21 +2,17 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 
 /** The steps need about 2 GB when they run at once, and 1 GB when they do not. */
 const MIN_MEMORY_BYTES = 4e9;
 /** Only a step that hangs takes this long. */
 const STEP_TIMEOUT_MS = 3_600_000;
-/** A container's CPU limit, as a quota and a period. Node 20 does not count it in `availableParallelism`. */
-const CPU_LIMIT_FILE = '/sys/fs/cgroup/cpu.max';
 
 /** The cores and the memory of this machine, or of this container if its limits are lower. */
 export function machineSize() {
-  const [quota, period] = existsSync(CPU_LIMIT_FILE) ? readFileSync(CPU_LIMIT_FILE, 'utf8').split(' ') : [];
   return {
-    cores: Math.min(availableParallelism(), quota / period || Number.POSITIVE_INFINITY),
+    cores: availableParallelism(),
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
   };
 }

@@ -5,7 +5,6 @@
  */
 
 import type { Client } from '@grpc/grpc-js';
-import { fetchText } from '../../src/cli/fetch-text.js';
 import type { ErrorResponse } from '../../src/model/api/index.js';
 import type { MembershipChange } from '../../src/model/etcd/index.js';
 import { resolve } from '../../src/scenario/resolve.js';
@@ -160,7 +159,8 @@ export class RealMembers {
     for (const name of FIRST_MEMBERS.filter((first) => this.running.includes(first))) {
       await until(`${name} to notice which peers run`, async () => {
         const url = `${this.listed.get(name)!.url}/metrics`;
-        const { text: metrics } = await fetchText(url, { signal: AbortSignal.timeout(5000) });
+        const response = await fetch(url, { signal: AbortSignal.timeout(5000) });
+        const metrics = await response.text();
         return [...this.listed.values()].every((peer) => {
           const active = new RegExp(`^etcd_network_active_peers.*Remote="${BigInt(peer.id).toString(16)}"} 1$`, 'm');
           return peer.name === name || active.test(metrics) === peer.isUp;

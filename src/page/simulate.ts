@@ -85,8 +85,7 @@ export interface ExperimentsJob extends Omit<ScenarioJob, 'record'> {
 }
 
 export type ExperimentsReply =
-  | Extract<RunReply, { kind: 'invalid' }>
-  | { readonly kind: 'found'; readonly findings: Findings };
+  Extract<RunReply, { kind: 'invalid' }> | { readonly kind: 'found'; readonly findings: Findings };
 
 export function experiment({ summary, budget, ...job }: ExperimentsJob): ExperimentsReply {
   const prepared = prepare(job);

@@ -81,7 +81,7 @@ function kindsWith(scenario: ResolvedScenario, marksOf: (host: HostConfig) => re
 
   // Split the groups until a round changes nothing.
   let groups = groupNumbers(hosts.map(machineOf));
-  for (let count = 0; count < new Set(groups).size; ) {
+  for (let count = 0; count < new Set(groups).size;) {
     count = new Set(groups).size;
     groups = groupNumbers(links.map((own) => own.map((link, i) => `${groups[i]} ${link}`).sort()));
   }

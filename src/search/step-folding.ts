@@ -17,7 +17,7 @@ export function foldSteps(steps: readonly StepText[]): StepText[] {
   // Each repetition of an exchange receives messages that were sent at other times.
   const texts = steps.map(({ what }) => what.replace(/ \(sent at \d+ ms\)/, ''));
   const folded: StepText[] = [];
-  for (let start = 0; start < steps.length; ) {
+  for (let start = 0; start < steps.length;) {
     const { period, repetitions } = longestRepetition(texts, start);
     const end = start + period * (repetitions + 1);
     folded.push(...steps.slice(start, start + period));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { RecordedOperation, WatchObservation } from '../../src/checking/index.js';
 import { ReplayedLog } from '../../src/checking/replay/replayed-log.js';
@@ -15,7 +15,7 @@ function logOf(commands: readonly (readonly [atUs: number, command: Request])[])
   return log;
 }
 
-test('the responses of a single store match its replayed log, even if some are lost', () => {
+test('the responses of a single store match its replayed log, even if some are lost', async () => {
   const fitsItsLog = fc.property(fc.array(plan, { maxLength: 30 }), (drawn) => {
     const plans = drawn.map((each) => ({ ...each, request: { ...each.request } }));
     const records = runSequentially(plans);
@@ -32,7 +32,7 @@ test('the responses of a single store match its replayed log, even if some are l
       ),
     ).toEqual([]);
   });
-  fc.assert(fitsItsLog, { seed: 1 });
+  await fc.assert(fitsItsLog, { seed: 1 });
 });
 
 const put = (text: string) => ({ kind: 'put', key: 'a', value: { text, sizeBytes: 1 } }) as const;

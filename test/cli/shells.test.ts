@@ -10,7 +10,7 @@ import { readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { delimiter, join, resolve } from 'node:path';
 // @ts-expect-error: it has no types
 import cmdShim from 'cmd-shim';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a plain script
 import { allCommands, nameOf } from '../../scripts/docs/commands.mjs';
@@ -100,7 +100,10 @@ const AWKWARD_TEXTS = [
     '!!',
   ],
   ...['..\\My Files\\', '\\\\host\\share', '%PATH%', '5%', "Bob's $HOME", '$(echo a)', 'job="etcd"', 'Bob’s “$a”'],
-  ...fc.sample(fc.string({ unit: fc.constantFrom(...'a1 ,;\'"`$\\!%#&|<>(){}[]@=-.:’“é') }), { seed: 1, numRuns: 500 }),
+  ...(await fc.sample(fc.string({ unit: fc.constantFrom(...'a1 ,;\'"`$\\!%#&|<>(){}[]@=-.:’“é') }), {
+    seed: 1,
+    numRuns: 500,
+  })),
 ];
 
 for (const shell of ['bash', 'zsh', 'powershell'] as const) {

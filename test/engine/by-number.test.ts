@@ -1,6 +1,6 @@
 // @module-tag long
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByNumber } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
@@ -10,9 +10,9 @@ const step = fc.record({
   adds: fc.boolean(),
 });
 
-test.each(SEEDS)('ByNumber behaves like a Map under random additions and removals (seed %i)', (seed) => {
+test.each(SEEDS)('ByNumber behaves like a Map under random additions and removals (seed %i)', async (seed) => {
   const seen = { taken: 0, missing: 0, samePlace: 0, drained: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (steps) => {
       const items = new ByNumber<string>();
       const model = new Map<number, string>();

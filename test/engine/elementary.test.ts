@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { exp, log, pow } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
@@ -27,37 +27,37 @@ const ofAnySize = (largest: number): fc.Arbitrary<number> =>
 describe.each(SEEDS)('elementary functions with seed %i', (seed) => {
   const runs = { seed, numRuns: 5000 };
 
-  test('exp is within 2 ULP of Math.exp', () => {
+  test('exp is within 2 ULP of Math.exp', async () => {
     const close = (x: number): boolean => unitsApart(exp(x), Math.exp(x)) <= 2;
-    fc.assert(fc.property(ofAnySize(709.7), close), runs);
-    fc.assert(fc.property(between(-745, 709.7), close), runs);
+    await fc.assert(fc.property(ofAnySize(709.7), close), runs);
+    await fc.assert(fc.property(between(-745, 709.7), close), runs);
   });
 
-  test('log is within 2 ULP of Math.log', () => {
+  test('log is within 2 ULP of Math.log', async () => {
     const close = (x: number): boolean => unitsApart(log(x), Math.log(x)) <= 2;
-    fc.assert(
+    await fc.assert(
       fc.property(between(-1074, 1023.9), (power) => close(2 ** power)),
       runs,
     );
-    fc.assert(fc.property(between(0.4, 2.5), close), runs);
-    fc.assert(
+    await fc.assert(fc.property(between(0.4, 2.5), close), runs);
+    await fc.assert(
       fc.property(ofAnySize(0.01), (offset) => close(1 + offset)),
       runs,
     );
   });
 
-  test('pow matches the ** operator within a relative error of 1e-12', () => {
+  test('pow matches the ** operator within a relative error of 1e-12', async () => {
     const close = (base: number, exponent: number): boolean => {
       const expected = base ** exponent;
       const found = pow(base, exponent);
       return found === expected || Math.abs(found - expected) <= 1e-12 * expected + 1e-323;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(between(-1074, 1023.9), ofAnySize(1), (power, e) => close(2 ** power, e * 0.99)),
       runs,
     );
-    fc.assert(fc.property(between(0.5, 2), ofAnySize(1000), close), runs);
-    fc.assert(fc.property(between(1e-6, 1), between(-3, 3), close), runs);
+    await fc.assert(fc.property(between(0.5, 2), ofAnySize(1000), close), runs);
+    await fc.assert(fc.property(between(1e-6, 1), between(-3, 3), close), runs);
   });
 });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EVENT_ID_LIMIT, EventQueue } from '../../src/engine/event-queue.js';
 import { SEEDS } from '../seeds.js';
@@ -23,9 +23,9 @@ describe.each([
   ['starting at sequence number 0', 0],
   ['starting near the last sequence number', NEAR_THE_LAST],
 ])('the event queue %s', (_, firstSequence) => {
-  test.each(SEEDS)('pops events in (time, sequence) order (seed %i)', (seed) => {
+  test.each(SEEDS)('pops events in (time, sequence) order (seed %i)', async (seed) => {
     const seen = { tie: 0, empty: 0, purged: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (history) => {
         const queue = new EventQueue(firstSequence);
         let model: { timeUs: number; id: number }[] = [];

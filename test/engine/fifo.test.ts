@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Fifo } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
 
 describe('a Fifo', () => {
-  test.each(SEEDS)('returns items in insertion order under random operations (seed %i)', (seed) => {
+  test.each(SEEDS)('returns items in insertion order under random operations (seed %i)', async (seed) => {
     const seen = { empty: 0, long: 0, drained: 0 };
     // Pushes come in bursts, so that the queue grows beyond its compaction threshold.
     const step = fc.oneof(
@@ -12,7 +12,7 @@ describe('a Fifo', () => {
       { weight: 8, arbitrary: fc.record({ shift: fc.nat(700) }) },
       { weight: 1, arbitrary: fc.constant('drain' as const) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
         const fifo = new Fifo<number>();
         let model: number[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NumberPairs } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
@@ -10,9 +10,9 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant('clear' as const) },
 );
 
-test.each(SEEDS)('NumberPairs behaves like an array of pairs under random operations (seed %i)', (seed) => {
+test.each(SEEDS)('NumberPairs behaves like an array of pairs under random operations (seed %i)', async (seed) => {
   const seen = { shifted: 0, set: 0, cleared: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const pairs = new NumberPairs();
       const model: [number, number][] = [];

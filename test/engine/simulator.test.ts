@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvariantError, NO_TIMER, Simulator, type Timer } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
@@ -18,9 +18,9 @@ const actions = fc.array(
 );
 
 describe('simulator events', () => {
-  test.each(SEEDS)('run in time order unless they are cancelled (seed %i)', (seed) => {
+  test.each(SEEDS)('run in time order unless they are cancelled (seed %i)', async (seed) => {
     const seen = { cancelled: 0, refused: 0, nested: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(actions, fc.nat(40), (script, burst) => {
         const simulator = new Simulator(1);
         let model: { timeUs: number; name: number }[] = [];

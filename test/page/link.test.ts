@@ -1,5 +1,5 @@
 import { deflateSync, inflateSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { BadLink, packRun, unpackRun } from '../../src/page/share/link.js';
@@ -28,7 +28,7 @@ describe('a playground link', () => {
       question: fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 }),
       hidesAnswer: fc.boolean(),
     });
-    const roundTrip = fc.asyncProperty(runs, fc.option(questions), fc.option(sweeps), async (plain, asked, sweep) => {
+    const roundTrip = fc.property(runs, fc.option(questions), fc.option(sweeps), async (plain, asked, sweep) => {
       const run = { ...plain, ...asked, sweep: sweep ?? undefined };
       const packed = await packRun(run);
       expect(packed).toMatch(/^[\w-]+$/);
@@ -68,7 +68,7 @@ describe('a playground link', () => {
       fc.json().map(pack),
       fc.uint8Array().map((bytes) => `1${deflateSync(bytes).toString('base64url')}`),
     );
-    const refused = fc.asyncProperty(garbage, async (packed) => {
+    const refused = fc.property(garbage, async (packed) => {
       await expect(unpackRun(packed)).rejects.toBeInstanceOf(BadLink);
     });
     for (const seed of SEEDS) await fc.assert(refused, { seed });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** A random fault, with the fields that it has in a scenario. */
 const fault = fc.record({

@@ -6,7 +6,7 @@
  *   npm run properties -- 200 test/properties/any-scenario.test.ts
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { balancers } from '../../src/model/client/balancers/index.js';
 import { property } from './property.js';

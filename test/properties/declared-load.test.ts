@@ -1,6 +1,6 @@
 // @module-tag long
 /* Adding a stream or a setting to a scenario must leave the rest of the scenario intact, or produce a warning. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { parseScenario, runScenario } from '../../src/index.js';
 import { property } from './property.js';

@@ -3,7 +3,7 @@
  * The metrics must account for every request of a fixed-rate workload. Arrivals are evenly spaced, so the number of
  * requests can be calculated.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inspectedRun } from './inspected-run.js';
 import { property } from './property.js';

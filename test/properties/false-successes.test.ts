@@ -6,7 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { max, sum } from 'd3-array';
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { INJECTION_US } from '../../src/analysis/drills/plan.js';
 import { amountOf, WHOLE_RUN } from '../../src/analysis/judging/experiments/damage.js';

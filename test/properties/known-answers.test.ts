@@ -1,6 +1,6 @@
 // @module-tag long
 import { max, min, pairs } from 'd3-array';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { declarationOf, RUN_METRICS } from '../../src/run/measuring/metrics.js';
 import { type Bench, property } from './property.js';

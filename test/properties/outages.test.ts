@@ -1,6 +1,6 @@
 // @module-tag long
 import { pairs, sum } from 'd3-array';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { property } from './property.js';
 import { scenarios } from './scenarios.js';

@@ -1,5 +1,6 @@
 // @module-tag long
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { drills } from '../../src/analysis/drills/drills.js';
 import { property } from './property.js';

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { type Bench, property } from './property.js';
 import { NAMES, type Written, ZONES } from './scenarios.js';

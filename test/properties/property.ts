@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/run/index.js';
 import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.js';
@@ -77,7 +78,7 @@ export function property<Case, const Seen extends string>(title: string, given: 
     const cases = fc.limitShrink(fc.noBias(given.of), MOST_SHRINKS).map((each) => withJson(each));
     for (const seed of PROPERTY_SEEDS) {
       await fc.assert(
-        fc.asyncProperty(cases, ({ value }) => holds(value)),
+        fc.property(cases, ({ value }) => holds(value)),
         { seed, numRuns, examples: (given.examples ?? []).map((each): [{ readonly value: Case }] => [withJson(each)]) },
       );
     }

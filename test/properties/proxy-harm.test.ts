@@ -9,7 +9,7 @@
  * docs/guides/leader-proxy.md#where-it-is-worse.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Observations, parseScenario, runScenario } from '../../src/index.js';
 import { property } from './property.js';

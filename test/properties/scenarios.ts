@@ -1,4 +1,5 @@
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { OptionDeclarations, OptionType } from '../../src/engine/index.js';
 import { balancers } from '../../src/model/client/balancers/index.js';
 import { faults } from '../../src/model/faults/index.js';

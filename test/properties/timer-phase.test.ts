@@ -1,6 +1,6 @@
 // @module-tag long
 /* In a steady workload, moving a fault to a later time does not change its mean effect, whatever timers the balancer has. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { balancer, parseScenario, runScenario } from '../../src/index.js';
 import { balancers } from '../../src/model/client/index.js';

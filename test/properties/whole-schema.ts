@@ -5,7 +5,8 @@
  * the schema declares. An edit that would make the scenario invalid is skipped. New keys are covered without a change here.
  */
 
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { OptionType } from '../../src/engine/index.js';
 import { SCENARIO } from '../../src/scenario/schema.js';
 import { faultOf, isValid, scenarios, VALUES, type Written, type WrittenScenario, ZONES } from './scenarios.js';

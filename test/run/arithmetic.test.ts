@@ -4,7 +4,7 @@
  */
 
 import { mean, min, sum } from 'd3-array';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../src/library.js';
 import { RUNS_ALL_TESTS } from '../all-tests.js';
@@ -44,7 +44,7 @@ const REQUESTS = 210;
 test.each(SEEDS)(
   'mean latency is within 3 ms plus 5 percent of the value calculated from the RTTs (seed %s)',
   { tags: 'long' },
-  (seed) => {
+  async (seed) => {
     const agrees = fc.property(
       anyCluster,
       ({ size, sites, siteOfHost, leaderNumber, operation, balancer, kind, isCounted, proxy }) => {
@@ -99,10 +99,10 @@ test.each(SEEDS)(
         );
       },
     );
-    fc.assert(agrees, {
+    await fc.assert(agrees, {
       seed: Number(seed),
       numRuns: RUNS_ALL_TESTS ? 1000 : 50,
-      unbiased: true,
+      plugins: [fc.unbiased()],
       examples: [[EQUALLY_NEAR_MEMBERS]],
     });
   },

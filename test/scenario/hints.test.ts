@@ -1,6 +1,6 @@
 /* Follows the hints for unknown keys as a user would, and checks where they lead. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { yamlLine } from '../../src/scenario/examples.js';
@@ -232,7 +232,7 @@ const GUESSES = `read write scan readRatio mix events chaos load time when until
   members links faults workload kind rate fsync cores seed dealy membres electionTimeout heartbeat crash partition foo`;
 const VALUES = ['5s', '5%', '1GB', '100/s', 3, 0.7, true, 'm1', ['m1'], [parse(CRASH)], parse(LOAD), { members: 5 }];
 
-test.for(SEEDS)('a suggested line that is pasted in has no unknown key (seed %i)', { tags: 'long' }, (seed) => {
+test.for(SEEDS)('a suggested line that is pasted in has no unknown key (seed %i)', { tags: 'long' }, async (seed) => {
   expect(errorsOf(VALID)).toEqual([]);
   const sometimes = new Sometimes('a line', 'a new name', 'a valid scenario');
   const guesses = fc.record({
@@ -260,6 +260,6 @@ test.for(SEEDS)('a suggested line that is pasted in has no unknown key (seed %i)
       sometimes.saw('a valid scenario', choice.length > 0 && errors.length === 0);
     }
   });
-  fc.assert(property, { seed, numRuns: 300 });
+  await fc.assert(property, { seed, numRuns: 300 });
   expect(sometimes.missing()).toEqual([]);
 });

@@ -1,6 +1,6 @@
 // @module-tag long
 import { readdirSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatScenarioError, parseScenario } from '../../src/scenario/index.js';
 import { SEEDS } from '../seeds.js';
@@ -81,10 +81,10 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
 );
 
 describe.each(SEEDS)('the scenario parser under fuzzing (seed %d)', (seed) => {
-  test('accepts a mutated scenario or rejects it with positions and hints, but never throws', () => {
+  test('accepts a mutated scenario or rejects it with positions and hints, but never throws', async () => {
     let refused = 0;
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...SHIPPED),
         fc.array(mutation, { minLength: 1, maxLength: 4 }),
@@ -110,8 +110,8 @@ describe.each(SEEDS)('the scenario parser under fuzzing (seed %d)', (seed) => {
     expect(read).toBeGreaterThan(5);
   });
 
-  test('rejects random bytes', () => {
-    fc.assert(
+  test('rejects random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         expect(parseScenario(bytes, 'rubbish.yaml').ok).toBe(false);
       }),

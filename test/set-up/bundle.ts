@@ -49,7 +49,7 @@ export async function setup(): Promise<void> {
     build: {
       ssr: true,
       outDir: OUT,
-      target: 'node20.19',
+      target: 'node26',
       minify: false,
       sourcemap: true,
       reportCompressedSize: false,

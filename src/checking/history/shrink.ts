@@ -53,7 +53,7 @@ function minimal<T>(
   contradicts: (kept: ReadonlySet<T>) => boolean,
 ): readonly T[] {
   let kept = elements;
-  for (let size = Math.ceil(kept.length / 2); size >= 1; ) {
+  for (let size = Math.ceil(kept.length / 2); size >= 1;) {
     let hasChanged = false;
     const removable = kept.filter(isRemovable);
     for (let from = 0; from < removable.length; from += size) {

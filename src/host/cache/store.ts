@@ -11,8 +11,8 @@
  * Example: writing a value of 10 kB adds three bytes to the tally. If the store is then over its limit, the entries that were used
  * least recently are deleted.
  *
- * No library fits. cacache has no size limit and cannot be used from a synchronous function; LMDB and SQLite need native
- * modules in Node 20.
+ * No library fits. cacache has no size limit and cannot be used from a synchronous function; LMDB needs a native module,
+ * and SQLite's locks are unreliable on the network file systems of compute clusters.
  */
 
 import { createHash, randomUUID } from 'node:crypto';

@@ -133,7 +133,7 @@ export class Study {
   }
 
   static open(options: StudyOptions): Study {
-    const mayPrefetch = deferred<void>();
+    const mayPrefetch = Promise.withResolvers<void>();
     const executor: Executor = new Executor({
       ...options,
       onThreads() {
@@ -173,11 +173,11 @@ export class Study {
 
     // Look up each job, and register a promise for those that nobody has asked for yet.
     const newJobs: CollectingJob[] = [];
-    const newResults: Deferred<unknown>[] = [];
+    const newResults: PromiseWithResolvers<unknown>[] = [];
     const promises = jobs.map(({ choices: _, ...job }) => {
       const key = JSON.stringify([collector, job]);
       if (!results.has(key)) {
-        const result = deferred<unknown>();
+        const result = Promise.withResolvers<unknown>();
         newJobs.push({ ...job, collector });
         newResults.push(result);
         results.set(key, result.promise);
@@ -351,21 +351,4 @@ function worstAttempt({ attempts, caveat }: PlannedDrill): DrillRow {
 function meansOf({ plan, seen }: Attempt): HarmReader {
   return (metric) =>
     mean(seen.map(({ impact }) => drillMetrics(plan, impact)[drillMetricName(plan.drill, metric)]?.value ?? 0));
-}
-
-interface Deferred<T> {
-  readonly promise: Promise<T>;
-  readonly resolve: (value: T) => void;
-  readonly reject: (error: unknown) => void;
-}
-
-/** `Promise.withResolvers`, which Node 20 lacks. */
-function deferred<T>(): Deferred<T> {
-  let resolve!: Deferred<T>['resolve'];
-  let reject!: Deferred<T>['reject'];
-  const promise = new Promise<T>((onValue, onError) => {
-    resolve = onValue;
-    reject = onError;
-  });
-  return { promise, resolve, reject };
 }

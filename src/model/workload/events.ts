@@ -8,24 +8,11 @@ export type ApiVerb = 'get' | 'list' | 'create' | 'update' | 'delete';
  * `standby` is a controller manager or scheduler that waits for the lease.
  */
 export type ApiCaller =
-  | 'probe'
-  | 'user'
-  | 'operator'
-  | 'heartbeat'
-  | 'kubelet'
-  | 'controller'
-  | 'lease-holder'
-  | 'standby';
+  'probe' | 'user' | 'operator' | 'heartbeat' | 'kubelet' | 'controller' | 'lease-holder' | 'standby';
 
 /** Why a call of the Kubernetes API has failed. docs/internals/kubernetes.md explains each. */
 export type ApiFailure =
-  | 'timeout'
-  | 'etcd-timeout'
-  | 'no-space'
-  | 'etcd-error'
-  | 'cache-not-ready'
-  | 'throttled'
-  | 'unreachable';
+  'timeout' | 'etcd-timeout' | 'no-space' | 'etcd-error' | 'cache-not-ready' | 'throttled' | 'unreachable';
 
 /** A call of the Kubernetes API, as its caller sees it. One that was sent and has not ended is in flight. */
 export type ApiCallEvent =
@@ -71,9 +58,7 @@ interface MilestoneEvent {
 
 /** A change in which process of the controller manager or the scheduler holds the leader election lease. */
 export type ComponentEvent =
-  | ComponentChange<'component-began'>
-  | ComponentChange<'component-lost-lease'>
-  | ComponentChange<'component-stopped'>;
+  ComponentChange<'component-began'> | ComponentChange<'component-lost-lease'> | ComponentChange<'component-stopped'>;
 
 interface ComponentChange<Kind> {
   readonly atUs: number;

@@ -19,12 +19,7 @@ import { type StackFigureSpec, stackChart } from './stack-figure.js';
 
 /** What can also be drawn for a paper. */
 export type PaperFigure =
-  | FigureSpec
-  | PanelFigureSpec
-  | CategoryFigureSpec
-  | RankFigureSpec
-  | StackFigureSpec
-  | HeatMapSpec;
+  FigureSpec | PanelFigureSpec | CategoryFigureSpec | RankFigureSpec | StackFigureSpec | HeatMapSpec;
 
 export type Figure = PaperFigure | BarFigureSpec | BandFigureSpec | RunFigureSpec;
 

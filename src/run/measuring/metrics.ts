@@ -10,13 +10,7 @@ export type LabelName = 'subject' | 'error' | 'fault' | 'verb' | 'cause';
 
 /** The kinds of work that a run can lose. judging/lost-work.ts measures each. */
 export type WorkKind =
-  | 'requests'
-  | 'stream-operations'
-  | 'api-calls'
-  | 'user-calls'
-  | 'watch-events'
-  | 'disk-writes'
-  | 'drill-requests';
+  'requests' | 'stream-operations' | 'api-calls' | 'user-calls' | 'watch-events' | 'disk-writes' | 'drill-requests';
 
 /** A metric of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
 export interface MetricDeclaration extends MetricMeaning {

@@ -28,8 +28,7 @@ export interface RangeProblem {
 
 /** All values of a range; or, for sampling, the value at a fraction 0..1 of the way between its ends. */
 export type AxisRange =
-  | { readonly values: readonly string[] }
-  | { readonly valueAt: (fraction: number, samples: number) => string };
+  { readonly values: readonly string[] } | { readonly valueAt: (fraction: number, samples: number) => string };
 
 const OPTIONS: readonly string[] = ['step', 'factor', 'points', 'scale'];
 const ENDS = /^((?:\d|\.\d)[^\s,]*?)\.\.((?:\d|\.\d)[^\s,]*)$/;

@@ -107,7 +107,7 @@ export function* simplerMembers(current: () => Schedule): Generator<Schedule> {
 
 /** Leaves out one call of a step, one part of a transaction or one option at a time. */
 function* simplerCalls(current: () => Schedule, i: number): Generator<Schedule> {
-  for (let rejected = 0; ; ) {
+  for (let rejected = 0; ;) {
     const step = current().steps[i]!;
     if (step.kind !== 'client' || step.calls === undefined) return;
     const { patient, ...withDeadline } = step;

@@ -37,7 +37,7 @@ export class BlockingPipes {
   write(bytes: Uint8Array): void {
     const { fd } = handleOf(this.child.stdin);
     try {
-      for (let written = 0; written < bytes.length; ) written += writeSync(fd, bytes, written);
+      for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
     } catch (error) {
       throw asPipeClosed(error);
     }

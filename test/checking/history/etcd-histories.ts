@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RecordedOperation } from '../../../src/checking/index.js';
 import { ETCD_ERRORS, type Outcome, type Request } from '../../../src/model/api/index.js';
 import { MvccStore, withHeader } from '../../../src/model/etcd/storage/index.js';

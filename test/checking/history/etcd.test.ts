@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TimedOperation } from '../../../src/checking/history/sequential-model.js';
 import {
@@ -65,14 +65,14 @@ function timed(records: readonly RecordedOperation[]): TimedOperation<RecordedOp
 }
 
 describe('the etcd history checker', () => {
-  it.each(SEEDS)('accepts histories from a correct store, with or without revisions (seed %i)', (seed) => {
+  it.each(SEEDS)('accepts histories from a correct store, with or without revisions (seed %i)', async (seed) => {
     const sometimes = new Sometimes(
       'lost write that took effect',
       'lost write that did not',
       'several objects',
       'one object',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(plan, { maxLength: 60, size: 'max' }), (plans) => {
         const records = runSequentially(plans);
         const judged = judgeEtcdHistory(records);
@@ -98,9 +98,9 @@ describe('the etcd history checker', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  it.each(SEEDS)('agrees with a brute-force search of all orders (seed %i)', (seed) => {
+  it.each(SEEDS)('agrees with a brute-force search of all orders (seed %i)', async (seed) => {
     const sometimes = new Sometimes('linearizable', 'not linearizable', 'blamed on one', 'on two');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(plan, { minLength: 1, maxLength: 6, size: 'max' }), mutation, (plans, change) => {
         const records = mutate(runSequentially(plans), change);
         const expected = isLinearizableByForce(timed(records), replay);
@@ -205,8 +205,8 @@ describe('the etcd history checker', () => {
     expect(judgeEtcdHistory(history).verdict).toBe('linearizable');
   });
 
-  it('reaches a verdict on 5,000 operations, some with lost responses', () => {
-    const [plans] = fc.sample(fc.array(plan, { minLength: 5000, maxLength: 5000 }), { seed: 3, numRuns: 1 });
+  it('reaches a verdict on 5,000 operations, some with lost responses', async () => {
+    const [plans] = await fc.sample(fc.array(plan, { minLength: 5000, maxLength: 5000 }), { seed: 3, numRuns: 1 });
     const records = runSequentially(plans!.map((one, i) => ({ ...one, lost: i % 50 === 0 ? one.lost : 'no' })));
     expect(judgeEtcdHistory(records).verdict).toBe('linearizable');
     const late = records.findIndex(
@@ -220,8 +220,8 @@ describe('the etcd history checker', () => {
     expect(explanation?.operations).toHaveLength(2);
   });
 
-  it('reads histories from JSON and JSON Lines, and rejects malformed operations', () => {
-    const [plans] = fc.sample(fc.array(plan, { minLength: 40 }), { seed: 5, numRuns: 1 });
+  it('reads histories from JSON and JSON Lines, and rejects malformed operations', async () => {
+    const [plans] = await fc.sample(fc.array(plan, { minLength: 40 }), { seed: 5, numRuns: 1 });
     const operations = runSequentially(plans!);
     const text = operations.map((operation) => `${JSON.stringify(operation)}\n`).join('');
     expect(readJsonHistory(text).operations).toEqual(operations);

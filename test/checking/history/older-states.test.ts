@@ -4,7 +4,7 @@
  * If the responses to writes are lost, several orders of these writes may explain all linearizable responses. A read of an older
  * state is right if it fits any one of these orders, not only the first that the search finds.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explanationText, judgeEtcdHistory, type RecordedOperation } from '../../../src/checking/index.js';
 import { ETCD_ERRORS, type RangeRequest, type Request } from '../../../src/model/api/index.js';
@@ -105,12 +105,12 @@ function isRightByForce(history: readonly RecordedOperation[]): boolean {
 }
 
 describe('histories with lost responses and reads of older states', () => {
-  it.each(SEEDS)('are accepted if they come from a correct store (seed %i)', (seed) => {
+  it.each(SEEDS)('are accepted if they come from a correct store (seed %i)', async (seed) => {
     const histories = fc.tuple(
       fc.array(uncertainPlan, { minLength: 1, maxLength: 20, size: 'max' }),
       fc.array(olderRead, { minLength: 1, maxLength: 6 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(histories, ([plans, reads]) => {
         const history = [...runSequentially(plans), ...reads.map((read) => performRead(plans, read))];
         const { verdict, explanation } = judgeEtcdHistory(history);
@@ -120,14 +120,14 @@ describe('histories with lost responses and reads of older states', () => {
     );
   });
 
-  it.each(SEEDS)('get the same verdict as from a brute-force search (seed %i)', (seed) => {
+  it.each(SEEDS)('get the same verdict as from a brute-force search (seed %i)', async (seed) => {
     const sometimes = new Sometimes('linearizable', 'Linearizability', 'Serializable Reads');
     // Each read comes from its own store, in which a different subset of the writes without a response took effect.
     const histories = fc.tuple(
       fc.array(uncertainPlan, { minLength: 2, maxLength: 4, size: 'max' }),
       fc.array(fc.tuple(olderRead, fc.array(fc.boolean(), { minLength: 4 })), { minLength: 1, maxLength: 2 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(histories, ([writes, reads]) => {
         const plans = [...writes, at(write('c'))];
         const withEffects = (isDone: readonly boolean[]): Plan[] =>

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explanationText, judgeRegisters, type RegisterRecord, readJepsenLog } from '../../../src/checking/index.js';
 import { SEEDS, Sometimes } from '../../seeds.js';
@@ -40,9 +40,9 @@ const STALE_READ = (
 ).map((op, i): RegisterRecord => ({ client: '0', key: '', op, invoked: 2 * i, returned: 2 * i + 1 }));
 
 describe('the register checker', () => {
-  it.each(SEEDS)('agrees with a brute-force search of all orders (seed %i)', (seed) => {
+  it.each(SEEDS)('agrees with a brute-force search of all orders (seed %i)', async (seed) => {
     const sometimes = new Sometimes('linearizable', 'not linearizable', 'one operation to blame', 'three to blame');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 7, size: 'max' }), (records) => {
         const expected = isLinearizableByForce(records, replay);
         const { verdict, explanation } = judgeRegisters(records);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeWatches, type RecordedWatch, type WatchObservation } from '../../../src/checking/index.js';
 import type { WatchEvent } from '../../../src/model/api/index.js';
@@ -85,10 +85,10 @@ describe('the watch checker', () => {
     ]);
   });
 
-  it.each(SEEDS)('rejects a stream with one dropped, reordered or duplicated event (seed %i)', (seed) => {
+  it.each(SEEDS)('rejects a stream with one dropped, reordered or duplicated event (seed %i)', async (seed) => {
     const sometimes = new Sometimes('drop', 'swap', 'double');
     const change = fc.constantFrom('drop', 'swap', 'double');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 3, max: 30 }), fc.nat(), change, fc.nat(3), (count, at, what, batch) => {
         const truth = Array.from({ length: count }, (_, i) => put(i + 2));
         const deliver = (list: readonly WatchEvent[]): RecordedWatch => {

@@ -2,7 +2,7 @@
  * Compares the checker with a brute-force search on histories with leases, compactions, errors and a watch.
  * The search uses the simulated store, which shares no code with the checker.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RecordedOperation, RecordedWatch } from '../../../src/checking/index.js';
 import { ETCD_ERRORS, type Outcome, type Request, type WatchEvent } from '../../../src/model/api/index.js';
@@ -64,7 +64,7 @@ const step = fc.record({
 
 it.each(SEEDS)(
   'the history checker agrees with a brute-force search on leases, compactions and watches (seed %i)',
-  (seed) => {
+  async (seed) => {
     const sometimes = new Sometimes('legal', 'illegal', 'illegal by the watch alone');
     const property = fc.property(fc.array(step, { minLength: 3, maxLength: 6 }), fc.nat(5), (steps, droppedEvent) => {
       const server = new Server();
@@ -96,7 +96,7 @@ it.each(SEEDS)(
         !isLegal && verdictOf({ operations, watches: [] }) === 'linearizable',
       );
     });
-    fc.assert(property, { seed, numRuns: 600 });
+    await fc.assert(property, { seed, numRuns: 600 });
     expect(sometimes.missing()).toEqual([]);
   },
 );

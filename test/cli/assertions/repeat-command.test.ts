@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { CellResult } from '../../../src/analysis/judging/cell.js';
@@ -96,7 +96,7 @@ describe('the repeat command for a failed assertion', () => {
       flags: [],
       shards: 2,
     };
-    const property = fc.asyncProperty(drawnSweep, async ({ file, cases, hasSamples, axis, flags, shards }) => {
+    const property = fc.property(drawnSweep, async ({ file, cases, hasSamples, axis, flags, shards }) => {
       const design = cases && { cases: { [cases[0]!]: { delay: '9ms' }, [cases[1]!]: { 'cluster.leader': 'm2' } } };
       const axes = { ...(design && { design }), ...(hasSamples && { 'network.members.egress.jitter': '1ms..9ms' }) };
       const sweep = { replications: 3, axes, ...(hasSamples && { samples: 2 }) };

@@ -2,7 +2,7 @@
 
 /* Properties of a sweep's comparison and its summary, over results that are generated instead of simulated. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import { compareAlong, type Outcome } from '../../../src/analysis/judging/comparison.js';
@@ -59,7 +59,7 @@ function outcomesOf({ cells, metric = '', planned }: SweptScenario, value: strin
 const OPPOSITE = { cell: 'reference', reference: 'cell', lower: 'higher', higher: 'lower' } as const;
 
 describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
-  test('reversing the order of two compared configurations gives the mirrored result', () => {
+  test('reversing the order of two compared configurations gives the mirrored result', async () => {
     const sometimes = new Sometimes('different', 'no-significant-difference', 'identical', 'not-comparable');
     const property = fc.property(sweepsOfDisks, (sweep) => {
       const swapped = outcomesOf(sweep, 'ssd', 'gp3').map((outcome) => {
@@ -73,11 +73,11 @@ describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
       });
       expect(outcomesOf(sweep, 'gp3', 'ssd')).toEqual(swapped);
     });
-    fc.assert(property, { seed, numRuns: 300 });
+    await fc.assert(property, { seed, numRuns: 300 });
     expect(sometimes.missing()).toEqual([]);
   });
 
-  test('removing runs leaves each outcome unchanged or makes it "not comparable"', () => {
+  test('removing runs leaves each outcome unchanged or makes it "not comparable"', async () => {
     const sometimes = new Sometimes('an obstacle was removed', 'a claim was withdrawn');
     const removals = fc.array(fc.nat(12), { minLength: 1, maxLength: 4 });
     const property = fc.property(sweepsOfDisks, removals, (whole, removed) => {
@@ -92,11 +92,11 @@ describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
         );
       }
     });
-    fc.assert(property, { seed, numRuns: 300 });
+    await fc.assert(property, { seed, numRuns: 300 });
     expect(sometimes.missing()).toEqual([]);
   });
 
-  test('a summary quotes only numbers from its tables, and mentions significance only after a statistical test', () => {
+  test('a summary quotes only numbers from its tables, and mentions significance only after a statistical test', async () => {
     const sometimes = new Sometimes('a shortened table', 'a range', 'a course', 'no significant difference');
     const property = fc.property(sweeps, (sweep) => {
       const { answer, reason } = sweepAnswer(sweep);
@@ -118,7 +118,7 @@ describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
       sometimes.saw('a course', answer.includes(' with no added delay, and '));
       sometimes.saw('no significant difference', summary.includes('no significant difference'));
     });
-    fc.assert(property, { seed, numRuns: 600 });
+    await fc.assert(property, { seed, numRuns: 600 });
     expect(sometimes.missing()).toEqual([]);
   });
 });

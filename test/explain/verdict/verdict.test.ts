@@ -1,6 +1,6 @@
 // @module-tag long
 import { readdirSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { verdictOf } from '../../../src/explain/verdict/verdict.js';
 import { randomSettings, SMALL } from '../../page/random-runs.js';
@@ -21,9 +21,9 @@ describe('the verdict', () => {
     expect(falseClaims(recorded(SHIPPED.get(name)!))).toEqual([]);
   });
 
-  test.each(SEEDS)('is consistent with runs that have random faults (seed %i)', (seed) => {
+  test.each(SEEDS)('is consistent with runs that have random faults (seed %i)', async (seed) => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(randomSettings, (settings) => {
         const run = recordedIfValid(settings);
         if (run === undefined) return;

@@ -1,7 +1,7 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { CellResult } from '../../../src/analysis/judging/cell.js';
 import { countsOf, openCache } from '../../../src/host/cache/cache.js';
@@ -106,8 +106,7 @@ test('sweep results are byte-identical regardless of caching, run order and numb
     }
     sometimes.saw('edited', new Set(history.sweeps.map(({ n }) => n)).size > 1);
   };
-  for (const seed of SEEDS)
-    await fc.assert(fc.asyncProperty(histories, check), { seed, numRuns: 4, endOnFailure: true });
+  for (const seed of SEEDS) await fc.assert(fc.property(histories, check), { seed, numRuns: 4, endOnFailure: true });
   expect(sometimes.missing()).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 // @module-tag long
-// Options of its own give this file a new process. After all other tests in the same process, Node 22 exits during rules P5 and P6.
+// Options of its own give this file a new process. After all other tests in the same process, Node may exit during rules P5 and P6.
 // @vitest-environment-options { "tampers": true }
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /* Short messages may overtake long ones of other HTTP/2 streams, but never a message of their own stream. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SEEDS, Sometimes } from '../../seeds.js';
 import { connect, setting } from './setting.js';
@@ -18,7 +18,7 @@ const message = fc.record({
 });
 
 describe.each(SEEDS)('HTTP/2 streams that share a connection (seed %d)', (seed) => {
-  test('each stream delivers its messages in order', () => {
+  test('each stream delivers its messages in order', async () => {
     const sometimes = new Sometimes('a message overtakes');
     const property = fc.property(egresses, fc.array(message, { minLength: 12 }), fc.nat(), (egress, messages, own) => {
       const world = setting({ a: egress, b: {} }, { seed: own });
@@ -36,7 +36,7 @@ describe.each(SEEDS)('HTTP/2 streams that share a connection (seed %d)', (seed) 
       expect(byStream(arrived)).toEqual(byStream([...messages.keys()]));
       sometimes.saw('a message overtakes', arrived.join() !== [...messages.keys()].join());
     });
-    fc.assert(property, { seed, numRuns: 300 });
+    await fc.assert(property, { seed, numRuns: 300 });
     expect(sometimes.missing()).toEqual([]);
   });
 });

@@ -51,10 +51,10 @@ function describeMembership({ configuration, progress }: Membership): unknown {
 }
 
 describe.each(SEEDS)('membership changes, seed %i', (seed) => {
-  test('changes give the same membership whether they are applied one by one or jointly', () => {
+  test('changes give the same membership whether they are applied one by one or jointly', async () => {
     let reached = 0;
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(setUp, changes, (before, steps) => {
         const start = membershipAfter(before);
         let simply: Membership | string = start;
@@ -82,8 +82,8 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     expect(refused).toBeGreaterThan(0);
   });
 
-  test('a change does not modify the original membership', () => {
-    fc.assert(
+  test('a change does not modify the original membership', async () => {
+    await fc.assert(
       fc.property(setUp, changes, (before, steps) => {
         const start = membershipAfter(before);
         const described = JSON.stringify(describeMembership(start));
@@ -95,8 +95,8 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     );
   });
 
-  test('there is always a voter, and no member is both a voter and a learner', () => {
-    fc.assert(
+  test('there is always a voter, and no member is both a voter and a learner', async () => {
+    await fc.assert(
       fc.property(setUp, changes, (before, steps) => {
         const joint = enterJoint(membershipAfter(before), context, steps, false);
         if (typeof joint === 'string') {
@@ -133,9 +133,9 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     expect(restore({ ...state, voters: ids(3, 1, 2) }, context).configuration.voters.incoming).toEqual([1, 2, 3]);
   });
 
-  test('a configuration state survives a round trip', () => {
+  test('a configuration state survives a round trip', async () => {
     let joint = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(confState, (state) => {
         expect(toConfState(restore(state, context).configuration)).toEqual(state);
         if (state.learnersNext.length > 0) joint++;

@@ -12,10 +12,10 @@ const operation = fc.oneof(
 );
 
 describe.each(SEEDS)('a window of inflight messages, seed %i', (seed) => {
-  test('behaves like a queue with a hard message limit and a soft byte limit', () => {
+  test('behaves like a queue with a hard message limit and a soft byte limit', async () => {
     let refused = 0;
     let overshot = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 20 }),
         fc.integer({ min: 1, max: 100 }),

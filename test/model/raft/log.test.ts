@@ -220,10 +220,10 @@ describe('the unstable part of the log', () => {
 describe.each(SEEDS)('the Raft log compared with a plain array, seed %i', (seed) => {
   const terms = fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 8 }).map((each) => each.sort((a, b) => a - b));
 
-  test('a size-limited slice contains the first entry and as many further entries as fit', () => {
+  test('a size-limited slice contains the first entry and as many further entries as fit', async () => {
     const sizes = fc.array(fc.nat(12), { maxLength: 8 });
     let cut = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, sizes, fc.nat(16), fc.nat(16), fc.nat(80), (stored, unstable, a, b, maxBytes) => {
         const all = entriesOf(1, ...[...stored, ...unstable].map(() => 1)).map((entry, i) => ({
           ...entry,
@@ -252,9 +252,9 @@ describe.each(SEEDS)('the Raft log compared with a plain array, seed %i', (seed)
     expect(cut).toBeGreaterThan(0);
   });
 
-  test("an accepted append copies the leader's entries and truncates the log only on a conflict", () => {
+  test("an accepted append copies the leader's entries and truncates the log only on a conflict", async () => {
     let truncated = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(terms, terms, fc.nat(8), fc.nat(8), (ours, theirs, from, stable) => {
         const prev = Math.min(from, theirs.length);
         const cut = Math.min(stable, ours.length);

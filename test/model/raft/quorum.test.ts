@@ -35,8 +35,8 @@ function voteByTrying(voters: readonly MemberId[], vote: (id: MemberId) => boole
 }
 
 describe.each(SEEDS)('quorums, seed %i', (seed) => {
-  test('majorityCommitted returns the largest index that a majority has acknowledged', () => {
-    fc.assert(
+  test('majorityCommitted returns the largest index that a majority has acknowledged', async () => {
+    await fc.assert(
       fc.property(members, indexes, (voters, known) => {
         expect(majorityCommitted(voters, lookUp(known))).toBe(committedByCounting(voters, lookUp(known)));
       }),
@@ -44,8 +44,8 @@ describe.each(SEEDS)('quorums, seed %i', (seed) => {
     );
   });
 
-  test('majorityVote is decided exactly when the missing votes cannot change the result', () => {
-    fc.assert(
+  test('majorityVote is decided exactly when the missing votes cannot change the result', async () => {
+    await fc.assert(
       fc.property(members, answers, (voters, known) => {
         expect(majorityVote(voters, lookUp(known))).toBe(voteByTrying(voters, lookUp(known)));
       }),
@@ -53,8 +53,8 @@ describe.each(SEEDS)('quorums, seed %i', (seed) => {
     );
   });
 
-  test('a joint quorum needs both halves, in either order, to commit an index or win a vote', () => {
-    fc.assert(
+  test('a joint quorum needs both halves, in either order, to commit an index or win a vote', async () => {
+    await fc.assert(
       fc.property(members, members, indexes, answers, (incoming, outgoing, known, votes) => {
         const committed = (one: typeof members extends fc.Arbitrary<infer T> ? T : never, other: typeof one) =>
           jointCommitted({ incoming: one, outgoing: other }, lookUp(known));

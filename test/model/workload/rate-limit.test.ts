@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../../../src/model/workload/rate-limit.js';
 import { SEEDS } from '../../seeds.js';
@@ -26,10 +26,10 @@ describe('the rate limit', () => {
     expect(got[61]).toBe(100_050_000);
   });
 
-  it.each(SEEDS)('never exceeds its burst and rate, and does not delay the first burst (seed %i)', (seed) => {
+  it.each(SEEDS)('never exceeds its burst and rate, and does not delay the first burst (seed %i)', async (seed) => {
     let held = 0;
     const times = fc.array(fc.integer({ min: 0, max: 1_500_000 }), { minLength: 30, maxLength: 100, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(times, (unsorted) => {
         const asked = unsorted.sort((a, b) => a - b);
         const got = passesOf(asked);

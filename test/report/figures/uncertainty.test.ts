@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sweepFigure, sweepRatioFigure } from '../../../src/explain/sweep/sweep-report.js';
 import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
@@ -27,16 +27,16 @@ const pointsOf = (all: readonly (readonly [number, number, number])[]) =>
 const LABELS = { title: 'Latency', xLabel: 'Delay', xUnit: 'ms', yLabel: 'Latency (ms)' };
 
 describe.for(SEEDS)('confidence intervals in figures, seed %i', (seed) => {
-  test('an axis covers every interval up to three times the highest value', () => {
+  test('an axis covers every interval up to three times the highest value', async () => {
     const property = fc.property(intervals, fc.boolean(), (all, isYLogarithmic) => {
       const { ends } = valueAxis(all, { label: '', isLogarithmic: isYLogarithmic });
       const highest = Math.max(...all.map(([value]) => value));
       for (const [, , high] of all) expect(ends[1]).toBeGreaterThanOrEqual(Math.min(high, 3 * highest) * (1 - 1e-9));
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
-  test('line and dot charts draw an arrow for each interval that extends beyond the axis', () => {
+  test('line and dot charts draw an arrow for each interval that extends beyond the axis', async () => {
     const property = fc.property(intervals, fc.boolean(), fc.boolean(), (all, hasDots, isYLogarithmic) => {
       const points = pointsOf(all);
       const svg = figureSvg({ ...LABELS, isYLogarithmic, series: [{ name: 'a', points, hasDots }] });
@@ -45,10 +45,10 @@ describe.for(SEEDS)('confidence intervals in figures, seed %i', (seed) => {
       expect(count(svg, 'interval cut')).toBe(cut);
       if (hasDots || points.length === 1) expect(count(svg, 'interval')).toBe(points.length - cut);
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
-  test('a bar chart draws each interval as a whisker, or as an arrow if the interval extends beyond the axis', () => {
+  test('a bar chart draws each interval as a whisker, or as an arrow if the interval extends beyond the axis', async () => {
     const property = fc.property(intervals, (values) => {
       const rows = values.map((_, i) => `row ${i}`);
       const svg = figureSvg({ title: 'Latency', rows, panels: [{ title: '', label: 'Latency (ms)', values }] });
@@ -56,14 +56,14 @@ describe.for(SEEDS)('confidence intervals in figures, seed %i', (seed) => {
       const cut = values.filter(([, , high]) => high > ends[1]).length;
       expect([count(svg, 'interval'), count(svg, 'interval cut')]).toEqual([values.length - cut, cut]);
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
-  test('a log axis is the default only for values that span a factor of 30', () => {
+  test('a log axis is the default only for values that span a factor of 30', async () => {
     const property = fc.property(fc.array(positive, { minLength: 1 }), (values) => {
       if (suitsLogScale(values)) expect(Math.max(...values) / Math.min(...values)).toBeGreaterThanOrEqual(30);
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 });
 
@@ -128,7 +128,7 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
     return { swept, figure: sweepFigure(swept)! };
   });
 
-  test('in paper format, every mean has a whisker and the axis covers all plotted runs', () => {
+  test('in paper format, every mean has a whisker and the axis covers all plotted runs', async () => {
     const property = fc.property(figures, ({ swept, figure }) => {
       const svg = paperSvg(figure);
       expect(whiskers(svg)).toBe(cellCount(swept));
@@ -139,10 +139,10 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
       const highest = Math.max(...swept.cells.map(({ metrics }) => metrics['total']!.value));
       if (swept.layout.dots) expect(Math.max(...axes.map(({ ends }) => ends[1]))).toBeGreaterThanOrEqual(highest);
     });
-    fc.assert(property, options);
+    await fc.assert(property, options);
   });
 
-  test('a paper figure names every setting, and no figure overflows its width', () => {
+  test('a paper figure names every setting, and no figure overflows its width', async () => {
     const property = fc.property(figures, ({ swept, figure }) => {
       const words = paperSvg(figure)
         .replace(/<[^>]*>/g, ' ')
@@ -161,10 +161,10 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
         expect(Math.max(...[...svg.matchAll(/ c?x="([\d.]+)"/g)].map(([, x]) => Number(x)))).toBeLessThanOrEqual(width);
       }
     });
-    fc.assert(property, options);
+    await fc.assert(property, options);
   });
 
-  test('every panel of ratios has a line at 1, inside its axis', () => {
+  test('every panel of ratios has a line at 1, inside its axis', async () => {
     const property = fc.property(sweeps, fc.nat(3), (sweep, x) => {
       const figure = sweepRatioFigure({ ...sweep, metric: 'total', layout: { x: sweep.axes[x]?.path } });
       if (figure === undefined) return;
@@ -173,10 +173,10 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
       for (const { ends } of panels.map(({ x, y }) => (y.origin === 1 ? y : x)))
         expect(ends[0] < 1 && 1 < ends[1]).toBe(true);
     });
-    fc.assert(property, options);
+    await fc.assert(property, options);
   });
 
-  test('a CDF plots the pooled runs in a band that spans the single runs, on a log axis only for a 30-fold range', () => {
+  test('a CDF plots the pooled runs in a band that spans the single runs, on a log axis only for a 30-fold range', async () => {
     const run = fc.array(positive, { minLength: 1, maxLength: 30 });
     const property = fc.property(fc.array(run, { minLength: 1, maxLength: 4 }), (runs) => {
       const histograms = runs.map((latencies) => pooled([latencies.map((ms) => [ms, 1])]));
@@ -193,6 +193,6 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
       const differ = figure.panels[0]!.series[0]!.points.some(([, , low, high]) => high! > low!);
       for (const svg of bothForms(figure)) expect(count(svg, 'band')).toBe(Number(differ));
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 });

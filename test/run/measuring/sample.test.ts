@@ -1,5 +1,5 @@
 import { serialize } from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Sample } from '../../../src/run/measuring/sample.js';
 import { mean, quantile } from '../../../src/run/statistics/statistics.js';
@@ -12,7 +12,7 @@ function sampleOf(values: Iterable<number>): Sample {
 }
 
 describe('a sample', () => {
-  it('computes the exact mean and quantiles of its values', () => {
+  it('computes the exact mean and quantiles of its values', async () => {
     const value = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.double({ noNaN: true, min: -1e3, max: 1e9 }));
     const run = fc.property(fc.array(value, { minLength: 1, maxLength: 400 }), fc.nat(400), (values, asked) => {
       const sample = new Sample();
@@ -27,7 +27,7 @@ describe('a sample', () => {
       // Adding 0 makes -0 the same as 0.
       for (const q of [0, 0.01, 0.5, 0.95, 0.99, 1]) expect(sample.quantile(q) + 0).toBe(quantile(sorted, q) + 0);
     });
-    for (const seed of SEEDS) fc.assert(run, { seed, numRuns: 300 });
+    for (const seed of SEEDS) await fc.assert(run, { seed, numRuns: 300 });
   });
 
   it('keeps its quantiles exact when its buffer of new values overflows', () => {

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { requestStory } from '../../../src/explain/why/request-story.js';
 import { routesOf, slowestRequest } from '../../../src/explain/why/routes.js';
@@ -30,8 +30,8 @@ describe('the stages of a request', () => {
     },
   );
 
-  test.each(SEEDS)('add up to its latency under random faults (seed %i)', (seed) => {
-    fc.assert(
+  test.each(SEEDS)('add up to its latency under random faults (seed %i)', async (seed) => {
+    await fc.assert(
       fc.property(randomSettings, (settings) => {
         let recording: Recording;
         try {

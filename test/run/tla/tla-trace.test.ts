@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { runScenario, UntraceableError } from '../../../src/run/index.js';
@@ -118,11 +118,11 @@ faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
   /** The schedules for those seeds are stored, so that changes to the generator do not affect them. */
   const stored = JSON.parse(String(gunzipSync(readFileSync(new URL('found-schedules.json.gz', import.meta.url)))));
 
-  it.each([...SEEDS, ...FOUND])('is accepted by the checker for random schedules (seed %i)', (seed) => {
+  it.each([...SEEDS, ...FOUND])('is accepted by the checker for random schedules (seed %i)', async (seed) => {
     let whole = 0;
     let refused = 0;
     for (const schedule of stored[seed] ??
-      fc.sample(schedules(fc, { settings: { spares: 0 } }), { seed, numRuns: 12 })) {
+      (await fc.sample(schedules(fc, { settings: { spares: 0 } }), { seed, numRuns: 12 }))) {
       const trace = traced(schedule);
       if (trace === undefined) refused++;
       else if (trace.end === undefined) whole++;

@@ -1,24 +1,30 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { runCoreSchedule } from '../../../src/search/core/run.js';
 import type { CoreSchedule } from '../../../src/search/core/schedule.js';
 import { mutantNamed } from '../../../src/search/counterexample.js';
 import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
 
-test('a schedule shrunk by fast-check ends at the time of the violation', () => {
+test('a schedule shrunk by fast-check ends at the time of the violation', async () => {
   const mutant = mutantNamed('commit-quorum-off-by-one');
   const violationIn = ({ healsWithout: _healsWithout, ...schedule }: CoreSchedule) =>
     runCoreSchedule(schedule, { mutant }).violation;
-  const property = fc.property(coreSchedules(fc, { voters: 4 }), (schedule) => violationIn(schedule) === undefined);
-  const [shrunk] = fc.check(property, { seed: 1 }).counterexample!;
+  // The last schedule that fails is the smallest.
+  let shrunk!: CoreSchedule;
+  const property = fc.property(coreSchedules(fc, { voters: 4 }), (schedule) => {
+    if (violationIn(schedule) === undefined) return true;
+    shrunk = schedule;
+    return false;
+  });
+  await expect(fc.assert(property, { seed: 1 })).rejects.toThrow();
   expect(violationIn(shrunk)?.atUs).toBe(1000 * shrunk.steps.at(-1)!.atMs);
 });
 
-test('fast-check can shrink a safety violation to steps that need no healing', { tags: 'long' }, () => {
+test('fast-check can shrink a safety violation to steps that need no healing', { tags: 'long' }, async () => {
   const mutant = mutantNamed('vote-without-log-check');
   const isSafe = (schedule: CoreSchedule): boolean => runCoreSchedule(schedule, { mutant }).violation === undefined;
   const arbitrary = coreSchedules(fc, { voters: 3 });
-  const drawn = fc.sample(arbitrary, { seed: 1, numRuns: 100 });
+  const drawn = await fc.sample(arbitrary, { seed: 1, numRuns: 100 });
   const needsHealing = ({ healsWithout, ...unhealed }: CoreSchedule): boolean =>
     healsWithout !== undefined && isSafe(unhealed);
   const failing = drawn.filter((schedule) => needsHealing(schedule) && !isSafe(schedule));

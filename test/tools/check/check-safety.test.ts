@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Invariant } from '../../../src/checking/index.js';
 import { variant } from '../../../src/model/etcd/variant.js';
@@ -16,10 +16,10 @@ const noMessages: Invariant = {
 const settings = { voters: 3, spares: 0 };
 const anyVote = variant({ name: 'any-vote', summary: 'ignores the logs', decisions: { grantsVote: () => true } });
 
-describe('checks that would be skipped silently', () => {
+describe('checks that would be skipped silently', async () => {
   afterEach(() => vi.restoreAllMocks());
   const spyOnWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
-  const schedule = fc.sample(coreSchedules(fc, settings), { seed: 1, numRuns: 1 })[0]!;
+  const schedule = (await fc.sample(coreSchedules(fc, settings), { seed: 1, numRuns: 1 }))[0]!;
 
   test('an invariant whose `levels` omit `core` causes a single warning when the Raft core is checked', () => {
     const warnings = spyOnWarnings();
@@ -92,13 +92,16 @@ describe('checking a variant', () => {
     expect(leftOut).toEqual([expect.stringContaining('decision grantsVote')]);
   });
 
-  test('with fast-check prints the shrunk steps of a failure in readable form', { tags: 'long' }, () => {
+  test('with fast-check prints the shrunk steps of a failure in readable form', { tags: 'long' }, async () => {
     const isSafe = fc.property(coreSchedules(fc, settings), (schedule) =>
       checkSchedule(schedule, { variant: anyVote }),
     );
-    const details = fc.check(isSafe, { seed: 1 });
-    expect(details.counterexample![0].steps.length).toBeLessThan(30);
-    expect(fc.defaultReportMessage(details)).toMatch(/ms m\d reaches its election timeout/);
+    const { message } = await fc.assert(isSafe, { seed: 1 }).then(
+      () => expect.unreachable(),
+      (error) => error,
+    );
+    expect(message).toMatch(/ms m\d reaches its election timeout/);
+    expect(message.match(/\d ms /g).length).toBeLessThan(30);
   });
 
   test.each([

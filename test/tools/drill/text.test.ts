@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DrillBaseline, DrillImpact } from '../../../src/analysis/drills/index.js';
 import { sectionsText } from '../../../src/explain/report/section-text.js';
@@ -139,7 +139,7 @@ describe('the verdict of a drill', () => {
     });
   });
 
-  it("quotes only numbers from the failure's table row", () => {
+  it("quotes only numbers from the failure's table row", async () => {
     const impact = fc.record({
       withoutWritesSec: fc.double({ min: 0, max: 300, noNaN: true }),
       failedRequests: fc.nat(100_000),
@@ -153,7 +153,7 @@ describe('the verdict of a drill', () => {
       const inTable = table!.rows[0]!.cells.slice(1).flatMap((cell) => numbersIn(cell as string));
       for (const number of numbersIn(`${answer} ${reason}`)) expect(inTable).toContain(number);
     });
-    for (const seed of SEEDS) fc.assert(property, { seed, numRuns: 50 });
+    for (const seed of SEEDS) await fc.assert(property, { seed, numRuns: 50 });
   });
 
   it('names no worst failure if no failure has an impact', () => {

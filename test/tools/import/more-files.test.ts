@@ -7,7 +7,7 @@
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../../src/cli/failure.js';
 import { SEEDS, Sometimes } from '../../seeds.js';
@@ -195,7 +195,7 @@ function checkAdditions(files: readonly File[]): readonly string[] {
 
 test('another file never turns a right member count or flag into a wrong one without a warning', {
   tags: 'long',
-}, () => {
+}, async () => {
   const sometimes = new Sometimes('members', 'election-timeout of cp1', 'election-timeout of cp3');
   const drawn = fc
     .tuple(fc.tuple(...RECORDED.map(versionsOf)), fc.constantFrom(...Object.values(LAYOUTS).map(filesOf)))
@@ -203,7 +203,7 @@ test('another file never turns a right member count or flag into a wrong one wit
   const property = fc.property(drawn, (files) => {
     for (const subject of checkAdditions(files)) sometimes.saw(subject as 'members');
   });
-  for (const seed of SEEDS) fc.assert(property, { seed, numRuns: 50 });
+  for (const seed of SEEDS) await fc.assert(property, { seed, numRuns: 50 });
   expect(sometimes.missing()).toEqual([]);
 });
 

@@ -12,7 +12,7 @@ import { fingerprint } from '../../files/fingerprints.js';
 import { plugInPaths } from '../source-line.js';
 import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.js';
 import { externalDependencyOf } from './outside.js';
-import { NODE_LOADS_TYPESCRIPT, withoutTypes } from './strip-types.js';
+import { withoutTypes } from './strip-types.js';
 import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.js';
 
 /** The two ways to load a module, which find packages differently. */
@@ -107,8 +107,7 @@ function parseModule(path: string, code: string): Syntax {
       }
     }
   }
-  // Node 20 also accepts `assert` for import attributes, but the parser knows only `with`.
-  return syntaxOf(code.replace(/(\bfrom\s*['"][^'"\n]+['"] *)assert(?=\s*\{)/g, '$1with  '), 'module');
+  return syntaxOf(code, 'module');
 }
 
 function packageType(folder: string): unknown {
@@ -122,5 +121,5 @@ function packageType(folder: string): unknown {
 function javaScriptOf(path: string, text: string): string | undefined {
   const code = text.replace(/^#!/, '//');
   if (/^(?:\.[mc]?js)?$/.test(extname(path))) return code;
-  return /\.[mc]?ts$/.test(path) && NODE_LOADS_TYPESCRIPT ? withoutTypes(code) : undefined;
+  return /\.[mc]?ts$/.test(path) ? withoutTypes(code) : undefined;
 }

@@ -37,7 +37,7 @@ export function timeOfSize(
   trend: DatabaseTrend,
   { bytes, untilUs }: { readonly bytes: number; readonly untilUs: number },
 ): number | undefined {
-  for (let us = trend.atUs; us < untilUs; ) {
+  for (let us = trend.atUs; us < untilUs;) {
     // The database cannot grow faster than it is written, so the search can skip ahead by this time.
     const soonestUs = (bytes - inUseAt(trend, us)) / trend.bytesPerUs;
     const stepUs = MIN_STEP_RATIO * us;

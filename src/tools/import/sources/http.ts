@@ -1,5 +1,4 @@
 import { UsageError } from '../../../cli/failure.js';
-import { fetchText } from '../../../cli/fetch-text.js';
 import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.js';
 
 const TIMEOUT_MS = 30_000;
@@ -80,7 +79,8 @@ export class Address {
       ? { authorization: `Basic ${this.login.toString('base64')}` }
       : {};
     try {
-      const { response, text } = await fetchText(this.url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const response = await fetch(this.url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const text = await response.text();
       if (response.ok) return text;
       const status = `${response.status} ${this.redacted(response.statusText)}`.trim();
       throw new UsageError(`${this}: answers ${status}`, this.redacted(text).slice(0, 300) || undefined);

@@ -129,7 +129,7 @@ export class RealLoad implements RealWorkload {
     for (const standIn of standIns) standIn.dial('set-up');
     const names = this.cluster.founders.map(({ name }) => name);
     const isDone = (): boolean => [...this.programs.values()].every(({ setUp }) => setUp.isDone(names));
-    for (const deadlineUs = nowUs() + SET_UP_LIMIT_US; nowUs() < deadlineUs && !isDone(); ) await sleep(10);
+    for (const deadlineUs = nowUs() + SET_UP_LIMIT_US; nowUs() < deadlineUs && !isDone();) await sleep(10);
     for (const standIn of standIns) standIn.close();
   }
 

@@ -3,7 +3,6 @@
  */
 
 import type { StepAttempt } from '../../../analysis/verify/observed.js';
-import { fetchText } from '../../../cli/fetch-text.js';
 import type { FaultPeriod } from '../../../run/impact/episodes.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, sleepUntil } from './clock.js';
@@ -150,7 +149,8 @@ export async function runTrial(options: TrialOptions, processes: Processes, onSt
 /** Each member's /metrics, by file name. A member that is down or paused is left out. */
 async function scrapesOf({ members }: RealCluster, when: string): Promise<Record<string, string>> {
   const scrapes = await successfulAnswers(members, async ({ name, url }) => {
-    const { text } = await fetchText(`${url}/metrics`, { signal: AbortSignal.timeout(1000) });
+    const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(1000) });
+    const text = await response.text();
     return [`${name}-${when}.prom`, text] as const;
   });
   return Object.fromEntries(scrapes);

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { amountOf } from '../../../../src/analysis/judging/experiments/damage.js';
 import {
@@ -69,8 +69,8 @@ faults: [${lines.join()}]`);
 
 test.each(SEEDS)(
   'the causes found reproduce the damage, regardless of fault order or an added no-op fault (seed %i)',
-  (seed) => {
-    fc.assert(
+  async (seed) => {
+    await fc.assert(
       fc.property(faultLines, fc.nat(99), (lines, own) => {
         const { findings, run, effects } = investigated(lines, own);
         expect(investigated([...lines].reverse(), own).effects.reverse()).toEqual(effects);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { KeyValue } from '../../../../src/model/api/index.js';
 import type { History } from '../../../../src/model/etcd/storage/history.js';
@@ -75,7 +75,7 @@ describe('stores that share a history', () => {
   it.each(SEEDS)(
     'behave like independent stores, even if some lag, restart or diverge (seed %i)',
     { tags: 'long' },
-    (seed) => {
+    async (seed) => {
       const sometimes = new Sometimes('lagged', 'shared', 'went astray', 'left behind', 'old snapshot', 'joined again');
       const log = fc.array(command, { minLength: 40, maxLength: 40 });
       const run = fc.property(log, fc.array(step, { minLength: 25, maxLength: 25 }), (commands, steps) => {
@@ -121,7 +121,7 @@ describe('stores that share a history', () => {
         }
         for (const { store, alone } of members) assert.equal(store.hash(), alone.hash());
       });
-      fc.assert(run, { seed, numRuns: 200 });
+      await fc.assert(run, { seed, numRuns: 200 });
       expect(sometimes.missing()).toEqual([]);
     },
   );

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyIndex } from '../../../../src/model/etcd/storage/key-index.js';
 import { SEEDS, Sometimes } from '../../../seeds.js';
@@ -31,7 +31,7 @@ function scan(index: KeyIndex, start: string, end: string | undefined): string[]
 }
 
 describe('the key index', () => {
-  it.each(SEEDS)('behaves like a sorted set (seed %i)', (seed) => {
+  it.each(SEEDS)('behaves like a sorted set (seed %i)', async (seed) => {
     const sometimes = new Sometimes('split a block', 'scanned many', 'scanned nothing', 'emptied');
     const run = fc.property(fc.array(step, { maxLength: 12, size: 'max' }), fc.boolean(), (steps, clear) => {
       const index = new KeyIndex();
@@ -66,7 +66,7 @@ describe('the key index', () => {
       expect(index.size).toBe(model.size);
       expect(scan(index, '', undefined)).toEqual([...model].sort());
     });
-    fc.assert(run, { seed, numRuns: 60 });
+    await fc.assert(run, { seed, numRuns: 60 });
     expect(sometimes.missing()).toEqual([]);
   });
 });

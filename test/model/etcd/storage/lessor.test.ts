@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ETCD_ERRORS } from '../../../../src/model/api/index.js';
 import { Lessor, MvccStore } from '../../../../src/model/etcd/storage/index.js';
@@ -139,7 +139,7 @@ describe('the keys of a lease', () => {
     expect(lessor.revoke(8)).toBe(ETCD_ERRORS.leaseNotFound);
   });
 
-  it.each(SEEDS)('always match the keys that are stored with its lease ID (seed %i)', (seed) => {
+  it.each(SEEDS)('always match the keys that are stored with its lease ID (seed %i)', async (seed) => {
     const sometimes = new Sometimes('several keys', 'key moved', 'put refused', 'revoked with keys', 'restored');
     const step = fc.record({
       kind: fc.constantFrom('put', 'put', 'put', 'delete', 'grant', 'grant', 'revoke', 'restore'),
@@ -182,11 +182,11 @@ describe('the keys of a lease', () => {
         }
       }
     });
-    fc.assert(run, { seed, numRuns: 200 });
+    await fc.assert(run, { seed, numRuns: 200 });
     expect(sometimes.missing()).toEqual([]);
   });
 
-  it.each(SEEDS)('never expire early, and expire at most one poll late (seed %i)', (seed) => {
+  it.each(SEEDS)('never expire early, and expire at most one poll late (seed %i)', async (seed) => {
     const sometimes = new Sometimes('expired', 'renewed', 'led anew');
     const POLL_INTERVAL_US = SEC / 2;
     const step = fc.record({
@@ -230,7 +230,7 @@ describe('the keys of a lease', () => {
         }
       }
     });
-    fc.assert(run, { seed, numRuns: 200 });
+    await fc.assert(run, { seed, numRuns: 200 });
     expect(sometimes.missing()).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { keyValueBytes } from '../../../../src/model/api/index.js';
 import { checkTxn, keyRange, MvccStore } from '../../../../src/model/etcd/storage/index.js';
@@ -59,7 +59,7 @@ describe('the MVCC store', () => {
   it.each(SEEDS)(
     'matches a reference model on random reads, writes and compactions (seed %i)',
     { tags: 'long' },
-    (seed) => {
+    async (seed) => {
       const sometimes = new Sometimes(
         'compacted',
         'compaction refused',
@@ -146,12 +146,12 @@ describe('the MVCC store', () => {
         }
         expectSame(store, model);
       });
-      fc.assert(run, { seed, numRuns: 250 });
+      await fc.assert(run, { seed, numRuns: 250 });
       expect(sometimes.missing()).toEqual([]);
     },
   );
 
-  it.each(SEEDS)('tracks the size of its contents through writes and compactions (seed %i)', (seed) => {
+  it.each(SEEDS)('tracks the size of its contents through writes and compactions (seed %i)', async (seed) => {
     const run = fc.property(fc.array(write, { maxLength: 40 }), fc.integer({ min: 1, max: 100 }), (writes, share) => {
       const store = new MvccStore();
       for (const request of writes) {
@@ -167,14 +167,14 @@ describe('the MVCC store', () => {
       store.compact(store.revision);
       expect(store.sizeBytes).toBe(0);
     });
-    fc.assert(run, { seed, numRuns: 200 });
+    await fc.assert(run, { seed, numRuns: 200 });
   });
 });
 
 describe('the store hash', () => {
   it.each(SEEDS)(
     'is the same after the same writes, regardless of earlier hashing, compactions or restores (seed %i)',
-    (seed) => {
+    async (seed) => {
       const sometimes = new Sometimes('different', 'compacted');
       const run = fc.property(
         fc.array(fc.tuple(write, fc.integer({ min: 0, max: 200 })), { maxLength: 30 }),
@@ -202,12 +202,12 @@ describe('the store hash', () => {
           }
         },
       );
-      fc.assert(run, { seed, numRuns: 200 });
+      await fc.assert(run, { seed, numRuns: 200 });
       expect(sometimes.missing()).toEqual([]);
     },
   );
 
-  it.each(SEEDS)('differs after different writes (seed %i)', (seed) => {
+  it.each(SEEDS)('differs after different writes (seed %i)', async (seed) => {
     const run = fc.property(fc.array(write, { maxLength: 12 }), fc.array(write, { maxLength: 12 }), (one, two) => {
       const stores = [one, two].map((writes) => {
         const store = new MvccStore();
@@ -219,6 +219,6 @@ describe('the store hash', () => {
       });
       expect(stores[0]!.hash === stores[1]!.hash).toBe(stores[0]!.written === stores[1]!.written);
     });
-    fc.assert(run, { seed, numRuns: 500 });
+    await fc.assert(run, { seed, numRuns: 500 });
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MvccStore, type RangeResult } from '../../../../src/model/etcd/storage/index.js';
 import { SEEDS, Sometimes } from '../../../seeds.js';
@@ -37,7 +37,7 @@ const step = fc.oneof(
 );
 
 describe('a prefilled store', () => {
-  it.each(SEEDS)('behaves as if all its keys had been written one after the other (seed %i)', (seed) => {
+  it.each(SEEDS)('behaves as if all its keys had been written one after the other (seed %i)', async (seed) => {
     const sometimes = new Sometimes('deleted several', 'wrote to one', 'read some after a change');
     const run = fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
       let stores = [MvccStore.populated(POPULATION), written()];
@@ -67,7 +67,7 @@ describe('a prefilled store', () => {
       expect(stores[0]!.keys).toBe(stores[1]!.keys);
       expect(stores[0]!.sizeBytes).toBe(stores[1]!.sizeBytes);
     });
-    fc.assert(run, { seed, numRuns: 300 });
+    await fc.assert(run, { seed, numRuns: 300 });
     expect(sometimes.missing()).toEqual([]);
   });
 });

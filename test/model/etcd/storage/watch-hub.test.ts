@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SEEDS, Sometimes } from '../../../seeds.js';
 import { key, keys, revisionOf, revisionShare, write } from './operations.js';
@@ -149,7 +149,7 @@ describe('every watcher', () => {
   it.each(SEEDS)(
     'receives each matching event once, in order, and in whole revisions (seed %i)',
     { tags: 'long' },
-    (seed) => {
+    async (seed) => {
       const sometimes = new Sometimes(
         'several events in a revision',
         'created from history',
@@ -260,7 +260,7 @@ describe('every watcher', () => {
           expect(hub.watcherCount).toBe(watches.filter((watch) => watch.open).length);
         },
       );
-      fc.assert(run, { seed, numRuns: 250 });
+      await fc.assert(run, { seed, numRuns: 250 });
       expect(sometimes.missing()).toEqual([]);
     },
   );

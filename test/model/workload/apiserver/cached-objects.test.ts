@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyValue } from '../../../../src/model/api/index.js';
 import { CachedObjects } from '../../../../src/model/workload/apiserver/cached-objects.js';
@@ -7,7 +7,7 @@ import { SEEDS } from '../../../seeds.js';
 const KEYS = [...'abcdefgh'];
 const step = fc.tuple(fc.constantFrom('list', 'set', 'delete', 'get'), fc.subarray(KEYS, { maxLength: 3 }));
 
-test.each(SEEDS)('CachedObjects behaves like a Map, including its iteration order (seed %i)', (seed) => {
+test.each(SEEDS)('CachedObjects behaves like a Map, including its iteration order (seed %i)', async (seed) => {
   const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
     const objects = new CachedObjects();
     const map = new Map<string, KeyValue>();
@@ -27,5 +27,5 @@ test.each(SEEDS)('CachedObjects behaves like a Map, including its iteration orde
       expect(objects.size).toBe(map.size);
     }
   });
-  fc.assert(property, { seed, numRuns: 200 });
+  await fc.assert(property, { seed, numRuns: 200 });
 });

@@ -4,7 +4,7 @@ import { RetryStorm } from '../../../../src/model/workload/apiserver/retry-storm
 /** Rejects a watch repeatedly, each time `eachUs` after it was sent. */
 function refuse(storm: RetryStorm, { fromUs = 0, forUs, eachUs }: { fromUs?: number; forUs: number; eachUs: number }) {
   const steps: { readonly ageUs: number; readonly retries: number; readonly pauseUs: number }[] = [];
-  for (let nowUs = fromUs; nowUs < fromUs + forUs; ) {
+  for (let nowUs = fromUs; nowUs < fromUs + forUs;) {
     const { retries, notBeforeUs } = storm.refused(nowUs);
     steps.push({ ageUs: nowUs - fromUs, retries, pauseUs: notBeforeUs - nowUs });
     nowUs = notBeforeUs + eachUs;

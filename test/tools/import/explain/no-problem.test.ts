@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findingsText } from '../../../../src/tools/import/explain/presentation.js';
 import { findingsIn } from '../../../../src/tools/import/imported.js';
@@ -66,17 +66,17 @@ describe.for(SEEDS)('diagnosing randomly altered output (seed %i)', (seed) => {
   it.for([
     { form: 'JSON', texts: [STATUS], spoilers: IN_JSON },
     { form: 'text', texts: HEALTHY.map(({ etcdctl }) => etcdctl), spoilers: IN_TEXT },
-  ])('a $form status with one bad value is never reported as healthy', ({ texts, spoilers }) => {
+  ])('a $form status with one bad value is never reported as healthy', async ({ texts, spoilers }) => {
     for (const text of texts) expect(answer({ text })).toMatch(NO_PROBLEM);
     for (const [pattern, changes] of spoilers) {
       const property = fc.property(fc.constantFrom(...texts), fc.nat(2), changes, (text, nth, change) => {
         expect(answer({ text: withNth(text, pattern, nth, change) })).not.toMatch(NO_PROBLEM);
       });
-      fc.assert(property, { seed, numRuns: 12 });
+      await fc.assert(property, { seed, numRuns: 12 });
     }
   });
 
-  it('an unknown fatal log line is quoted in full as the likely cause', { tags: 'long' }, () => {
+  it('an unknown fatal log line is quoted in full as the likely cause', { tags: 'long' }, async () => {
     const logs = HEALTHY.filter(({ version }) => version < '3.6').map((each) => wholeLogs(each).files);
     for (const files of logs) expect(answer(files)).toMatch(NO_PROBLEM);
     const [clusters, forms] = [fc.constantFrom(...logs), fc.constantFrom(...FATAL)];
@@ -87,7 +87,7 @@ describe.for(SEEDS)('diagnosing randomly altered output (seed %i)', (seed) => {
       expect(/Likely cause: \S+ exited with "(.*?)"/.exec(said)?.[1]).toContain(error);
       expect(answer({ status: `${STATUS}\n${form(error)}\n` })).not.toMatch(NO_PROBLEM);
     });
-    fc.assert(property, { seed, numRuns: 25 });
+    await fc.assert(property, { seed, numRuns: 25 });
   });
 });
 

@@ -3,7 +3,7 @@
  * aligned columns, and notes. drawn-tables.ts varies the units, the directions and the names instead.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export interface DrawnFiles {
   readonly members: readonly string[];

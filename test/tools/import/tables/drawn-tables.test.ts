@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../../src/cli/failure.js';
 import { importCluster } from '../../../../src/tools/import/imported.js';
@@ -15,7 +15,7 @@ import { drawnTables } from './drawn-tables.js';
 test.for(SEEDS)(
   'a drawn table gives its RTTs, or a message that names the cause (seed %i)',
   { tags: 'long' },
-  (seed) => {
+  async (seed) => {
     const sometimes = new Sometimes('read', 'warned', 'refused');
     const property = fc.property(drawnTables, ({ members, rttsMs, text, cause }) => {
       let result: ReturnType<typeof importTable>;
@@ -34,7 +34,7 @@ test.for(SEEDS)(
       expect(cause, `the RTTs are ${result.rttsMs}`).toBeDefined();
       expect(result.warnings.join('\n')).toMatch(cause!);
     });
-    fc.assert(property, { seed, numRuns: 150 });
+    await fc.assert(property, { seed, numRuns: 150 });
     expect(sometimes.missing()).toEqual([]);
   },
 );
@@ -59,7 +59,7 @@ function importFolder({ members, table, notes = '' }: DrawnFiles, folder: string
 test.for(SEEDS)(
   'a drawn folder with a table and notes gives its RTTs, or a message that names the cause (seed %i)',
   { tags: 'long' },
-  (seed) => {
+  async (seed) => {
     const folder = emptyFolder();
     const sometimes = new Sometimes('read', 'refused', 'value missing', 'notes left out');
     const property = fc.property(drawnFiles, (files) => {
@@ -78,7 +78,7 @@ test.for(SEEDS)(
       sometimes.saw('value missing', warnings.includes('has no time between'));
       sometimes.saw('notes left out', warnings.includes('looks like prose'));
     });
-    fc.assert(property, { seed, numRuns: 400 });
+    await fc.assert(property, { seed, numRuns: 400 });
     expect(sometimes.missing()).toEqual([]);
   },
 );

@@ -1,6 +1,6 @@
 /* Draws the RTTs of a cluster, and writes them as a table in the way that somebody might. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export interface DrawnTable {
   readonly members: readonly string[];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   maxSurge,
@@ -36,7 +36,7 @@ describe('a rolling update', () => {
     expect(removablePodCount(deployment(10), set(5, 1), [set(8, 10)])).toBe(0);
   });
 
-  it('always finishes, and stays within maxSurge and maxUnavailable', () => {
+  it('always finishes, and stays within maxSurge and maxUnavailable', async () => {
     const staysWithinLimits = fc.property(fc.integer({ min: 1, max: 60 }), (replicas) => {
       const of = deployment(replicas);
       let newest = 0;
@@ -50,6 +50,6 @@ describe('a rolling update', () => {
         expect(newest + old).toBeGreaterThanOrEqual(replicas - Math.floor(replicas / 4));
       }
     });
-    for (const seed of SEEDS) fc.assert(staysWithinLimits, { seed });
+    for (const seed of SEEDS) await fc.assert(staysWithinLimits, { seed });
   });
 });
