@@ -47,13 +47,15 @@ const SHAPES: readonly RegExp[] = [
 
 /** Most messages have none of these, which saves time in a log with millions of warnings. */
 const MAY_HAVE_SECRET =
-  /pass|pwd|token|secret|credential|key[\\"' :=-]|bearer|basic|user|-u |eyJ|K10|\$2|@|\?|[a-z]{16}\.\d|\.[a-z\d]{16}/i;
+  /discover|pass|pwd|token|secret|credential|key[\\"' :=-]|bearer|basic|user|-u |eyJ|K10|\$2|@|\?|[a-z]{16}\.\d|\.[a-z\d]{16}/i;
 
 /** Replaces each password and token in a message with `***`. */
 export function withoutCredentials(message: string): string {
   if (!MAY_HAVE_SECRET.test(message)) return message;
   let text = message;
   for (const shape of SHAPES) text = text.replace(shape, `$1${HIDDEN}`);
+  // The path of a discovery URL is a token, with which anyone can join the cluster.
+  if (/discover/i.test(text)) text = text.replace(/(https?:\/\/[^\s/"]+\/)[\w/-]*[\w-]{8}/g, `$1${HIDDEN}`);
   return withoutNamedValues(withoutSecrets(text)).replace(PASSPHRASE, '$1');
 }
 

@@ -121,7 +121,7 @@ test.each([
   ['CPUQuota 50%', '[Service]\nExecStart=/usr/local/bin/k3s server --cluster-init\nCPUQuota=50%\n'],
   [
     'cpu 10m',
-    'kind: Job\ncontainers: [{ command: [backup], env: [ETCD_HOST=a], resources: { limits: { cpu: 10m } } }]\n',
+    'kind: Job\ncontainers: [{ image: etcd, command: [backup], env: [ETCD_HOST=a], resources: { limits: { cpu: 10m } } }]\n',
   ],
 ])('the limit %s is left out with a warning', (limit, text) => {
   const cluster = imported({ source: text, 'nodes/a.txt': scrape() });
