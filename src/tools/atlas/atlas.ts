@@ -77,23 +77,6 @@ const HEALTHY_US = 3_000_000;
 const WRITE_EVERY_US = 500_000;
 const TIMEOUT_US = 1_000_000;
 
-interface AtlasControl {
-  readonly progress?: (done: number, total: number) => void;
-  readonly stop?: () => boolean;
-}
-
-/** Every connected directed graph of these sizes with every setting, and the partial partition of five members. */
-export function livenessAtlas({ progress, stop, ...options }: AtlasOptions & AtlasControl): AtlasRow[] {
-  const cells = atlasCells(options);
-  const rows: AtlasRow[] = [];
-  for (const { graph, settings } of cells) {
-    if (stop?.()) break;
-    rows.push(rowOf(graph, settings, options));
-    progress?.(rows.length, cells.length);
-  }
-  return rows;
-}
-
 /** The graph and setting of each row of an atlas, in order. */
 export function atlasCells({ sizes }: Pick<AtlasOptions, 'sizes'>) {
   const graphs = [...sizes.flatMap(connectedDigraphs), PARTIAL_PARTITION];

@@ -4,7 +4,7 @@
  */
 
 import { fitting, list, object, type Shaped, words } from '../../engine/shape.js';
-import { COMPARING_PROTOCOL, NAMING_PROTOCOL, PROTOCOL } from '../../search/core/comparison/protocol.js';
+import { NAMING_PROTOCOL, PROTOCOL } from '../../search/core/comparison/protocol.js';
 import { FEATURE_NAMES, type FeatureName, isOptIn, OPT_IN_FEATURES } from '../../search/core/features.js';
 import { jsonProblem } from '../../words/json-problem.js';
 
@@ -33,8 +33,8 @@ export function parseGreeting(line: string): Greeting | string {
   const [, digits, rest = ''] = /^etcdsim-raft (\d+) (.+)$/.exec(line) ?? [];
   if (digits === undefined) return `expected the greeting of etcdsim-raft, found ${JSON.stringify(line.slice(0, 60))}`;
   const protocol = Number(digits);
-  if (![COMPARING_PROTOCOL, PROTOCOL, NAMING_PROTOCOL].includes(protocol))
-    return `expected protocol ${COMPARING_PROTOCOL} to ${NAMING_PROTOCOL}, found ${digits}`;
+  if (![PROTOCOL, NAMING_PROTOCOL].includes(protocol))
+    return `expected protocol ${PROTOCOL} or ${NAMING_PROTOCOL}, found ${digits}`;
 
   // Another implementation describes itself in JSON. etcd-io/raft gives its version, which JSON may follow.
   const isOtherRaft = protocol === NAMING_PROTOCOL;

@@ -13,7 +13,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { CallLog } from '../../search/core/comparison/call-log.js';
 import { MalformedAnswer } from '../../search/core/comparison/codec.js';
 import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../search/core/comparison/compare.js';
-import { COMPARING_PROTOCOL, NAMING_PROTOCOL } from '../../search/core/comparison/protocol.js';
+import { NAMING_PROTOCOL } from '../../search/core/comparison/protocol.js';
 import type { FeatureName } from '../../search/core/features.js';
 import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
 import { parseGreeting } from './greeting.js';
@@ -63,7 +63,6 @@ class RaftProgram implements RaftLibrary {
   lacks: readonly FeatureName[] = [];
   private readonly file: string;
   private readonly patienceMs: number;
-  private readonly safetyOnly: boolean;
   private readonly child: ChildProcessByStdio<Writable, Readable, Readable | null>;
   private pipes: BlockingPipes | undefined = undefined;
   /** Receives each answer of `exchange`, and grows with the largest. */
@@ -76,7 +75,6 @@ class RaftProgram implements RaftLibrary {
   constructor(file: string, { safetyOnly, patienceMs }: { readonly safetyOnly: boolean; readonly patienceMs: number }) {
     this.file = file;
     this.patienceMs = patienceMs;
-    this.safetyOnly = safetyOnly;
     const end = (ending: string): void => {
       this.ending ??= ending;
       this.wake();
@@ -108,8 +106,6 @@ class RaftProgram implements RaftLibrary {
     const greeting = parseGreeting(line);
     if (typeof greeting === 'string')
       throw this.failure(greeting, `${BUILD_HINT}, which also has the protocol for a program of your own`);
-    if (this.safetyOnly && greeting.protocol === COMPARING_PROTOCOL)
-      throw this.failure('--safety-only needs a newer program: this one is from etcdsim 1.1.0, and can only compare');
     this.title = greeting.title;
     this.isOtherRaft = greeting.protocol === NAMING_PROTOCOL;
     this.lacks = greeting.lacks;

@@ -124,9 +124,11 @@ function inspectDriver(file: string): Machine['driver'] {
     new UsageError(`--driver ${file}: expected ${expected}, found ${found}`, INSTALL_HINTS.driver);
   if (!isExecutable(file)) throw refuse("etcdsim's Go driver", 'no executable file');
   const path = resolve(file);
-  const [line = ''] = outputOf([path, '--version']).printed.split('\n');
+  const { printed } = outputOf([path, '--version']);
+  const [line = ''] = printed.split('\n');
   if (!line.startsWith(`etcdsim driver ${DRIVER_PROTOCOL},`))
     throw refuse(`"etcdsim driver ${DRIVER_PROTOCOL}" from --version`, `"${line}"`);
+  if (!/^balancers: /m.test(printed)) throw refuse('a list of its balancers from --version', 'none');
   const release = releaseOf(path, /clientv3 (\d+\.\d+\.\d+)/, ETCD_VERSIONS);
   if (release.patch === undefined) throw refuse(`clientv3 ${ETCD_VERSIONS.join(', ')}`, release.version);
   return { ...release, path };
@@ -134,9 +136,7 @@ function inspectDriver(file: string): Machine['driver'] {
 
 /** Which Go programs the user has given. Whether they work is checked later, by `inspectMachine`. */
 export function goProgramsOf({ driver, proxy }: Pick<Needs, 'driver' | 'proxy'>): GoPrograms {
-  const printed = driver !== undefined && isExecutable(driver) ? outputOf([resolve(driver), '--version']).printed : '';
-  const driverBalancers = /^balancers: (.*)$/m.exec(printed)?.[1]?.split(' ');
-  return { hasDriver: driver !== undefined, driverBalancers, hasProxy: proxy !== undefined };
+  return { hasDriver: driver !== undefined, hasProxy: proxy !== undefined };
 }
 
 function inspectProxy(file: string): string {

@@ -201,7 +201,7 @@ describe('the real etcd-io/raft', { tags: 'go' }, () => {
 });
 
 describe('--raft error handling', () => {
-  const GREETS = 'console.log("etcdsim-raft 1 v0");';
+  const GREETS = 'console.log("etcdsim-raft 2 v0");';
   const answering = (code: string): string => `${GREETS} process.stdin.on('data', () => { ${code} });`;
 
   /** A program that runs `code`. Windows cannot execute a script, so the file is started through Node on every system. */
@@ -215,7 +215,7 @@ describe('--raft error handling', () => {
 
   it.each([
     ['prints an invalid greeting', 'console.log("hello")', 'expected the greeting of etcdsim-raft, found "hello"'],
-    ['uses an unsupported protocol version', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1 to 3, found 99'],
+    ['uses an unsupported protocol version', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 2 or 3, found 99'],
     ['has no name', 'console.log("etcdsim-raft 3 {}")', 'greeting.name: missing'],
     [
       'lacks an unknown feature',

@@ -27,8 +27,6 @@ import { boolean, type Codec, converted, enumOf, integer, listOf, nothing, optio
 
 /** The version of the protocol. driver/raft/main.go has the same number. */
 export const PROTOCOL = 2;
-/** The version of etcdsim 1.1.0. It can only compare the library with our port of Raft, and lacks the last three `CALLS`. */
-export const COMPARING_PROTOCOL = 1;
 /** The same calls as `PROTOCOL`, after a greeting in which another implementation gives its name and the features that it lacks. */
 export const NAMING_PROTOCOL = 3;
 
