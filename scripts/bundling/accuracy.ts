@@ -1,10 +1,10 @@
 import type { Accuracy } from '../../src/page/accuracy/accuracy.js';
 import { AGREEMENT_HEAD, agreementCells, ROLES } from '../../src/report/accuracy.js';
-import { accuracyFigure } from '../../src/report/figures/accuracy-figure.js';
 import { NARROW } from '../../src/report/figures/plot-frame.js';
-import { accuracyIn } from '../../src/tools/reproduce/accuracy.js';
-import { QUESTION_LEGEND } from '../../src/tools/reproduce/predictions.js';
 import { conclusion, startUpCells } from '../../src/tools/reproduce/start-up.js';
+import { accuracyFigure } from '../accuracy/figure.js';
+import { QUESTION_LEGEND } from '../accuracy/predictions.js';
+import { accuracyIn } from '../accuracy/tables.js';
 
 /** The content of the playground's accuracy view. @param folder contains the stored results of all suites */
 export function accuracyView(folder: string): Accuracy {

@@ -6,12 +6,18 @@ import { markdownTable, readJson } from './results.mjs';
 
 const FOLDER = fileURLToPath(new URL('../../results/reproduce/', import.meta.url));
 
-const accuracy = async () => (await import('../../dist/tools/reproduce/accuracy.js')).accuracyIn(FOLDER);
+/** Imports a TypeScript file of scripts/accuracy/, which uses the source code. */
+async function load(name) {
+  const { runnerImport } = await import('vite');
+  return (await runnerImport(fileURLToPath(new URL(`../accuracy/${name}.ts`, import.meta.url)))).module;
+}
+
+const accuracy = async () => (await load('tables')).accuracyIn(FOLDER);
 const texts = () => import('../../dist/report/accuracy.js');
 const startUps = () => import('../../dist/tools/reproduce/start-up.js');
 
 export async function accuracyChart() {
-  const { accuracyFigure } = await import('../../dist/report/figures/accuracy-figure.js');
+  const { accuracyFigure } = await load('figure');
   return accuracyFigure((await accuracy()).rows);
 }
 
@@ -33,7 +39,7 @@ export async function startUpConclusion() {
 
 /** The README's summary of the table of predictions. */
 export async function predictionScore() {
-  const { rows } = (await import('../../dist/tools/reproduce/predictions.js')).questionTable();
+  const { rows } = (await load('predictions')).questionTable();
   const scores = rows
     .slice(0, 4)
     .map(
@@ -65,7 +71,7 @@ export async function startUpTable() {
 
 /** The trials that were predicted before they were measured. */
 export async function questionTable() {
-  const predictions = await import('../../dist/tools/reproduce/predictions.js');
+  const predictions = await load('predictions');
   const { head, rows } = predictions.questionTable();
   return `${markdownTable(head, rows)}\n\n${predictions.QUESTION_LEGEND}`;
 }

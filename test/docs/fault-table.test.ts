@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { scoredPredictions } from '../../scripts/accuracy/predictions.js';
 import { faults } from '../../src/model/faults/index.js';
 import { suites } from '../../src/tools/reproduce/index.js';
-import { scoredPredictions } from '../../src/tools/reproduce/predictions.js';
 import { REAL_FAULTS } from '../../src/tools/verify/real/faults.js';
 
 test('the table of faults lists each fault once, and agrees with verify and with the stored trials', () => {

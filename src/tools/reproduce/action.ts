@@ -3,7 +3,6 @@
  *
  * A *suite* (suites/) declares runs, and the measured values that they should match. runner.ts simulates a suite, and judge.ts
  * checks each value against its tolerance. A value that is known to be off is listed as a *known miss* (known-misses.ts).
- * predictions.ts scores the trials that were predicted before they were measured.
  */
 
 import { join, resolve } from 'node:path';

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { accuracyIn } from '../../../scripts/accuracy/tables.js';
 import { colors } from '../../../src/report/table.js';
-import { accuracyIn } from '../../../src/tools/reproduce/accuracy.js';
 import { suites } from '../../../src/tools/reproduce/index.js';
 import { judge } from '../../../src/tools/reproduce/judge.js';
 import { knownMisses } from '../../../src/tools/reproduce/known-misses.js';

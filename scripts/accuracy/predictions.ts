@@ -6,11 +6,11 @@
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import type { MetricVerdict } from '../../analysis/verify/agreement.js';
-import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../analysis/verify/observed.js';
-import { percentText } from '../../report/accuracy.js';
-import { median } from '../../run/statistics/statistics.js';
-import { RAW_MEASUREMENTS } from './measurements.js';
+import type { MetricVerdict } from '../../src/analysis/verify/agreement.js';
+import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../src/analysis/verify/observed.js';
+import { percentText } from '../../src/report/accuracy.js';
+import { median } from '../../src/run/statistics/statistics.js';
+import { RAW_MEASUREMENTS } from '../../src/tools/reproduce/measurements.js';
 
 /** One metric of a trial. A value that was not measured, or not simulated, is null. */
 type Scored = Pick<MetricVerdict, 'metric' | 'outcome'> & Record<'measured' | 'simulated', number | null>;

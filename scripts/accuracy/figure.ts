@@ -7,14 +7,14 @@
  * measurement that may have shaped the model) or `analytic` (a formula or another simulator).
  */
 
-import type { ReproduceRow, Role } from '../../run/result.js';
-import { agreementByRole, percentText } from '../accuracy.js';
-import type { Axis } from './axis.js';
-import { drawChart, type Panel, type Plot } from './chart.js';
-import { COLORS } from './colors.js';
-import { CARD, lineAt, SOFT } from './figure-frame.js';
-import { circleAt, pointKey } from './marks.js';
-import { pageSheet } from './plot-frame.js';
+import { agreementByRole, percentText } from '../../src/report/accuracy.js';
+import type { Axis } from '../../src/report/figures/axis.js';
+import { drawChart, type Panel, type Plot } from '../../src/report/figures/chart.js';
+import { COLORS } from '../../src/report/figures/colors.js';
+import { CARD, lineAt, SOFT } from '../../src/report/figures/figure-frame.js';
+import { circleAt, pointKey } from '../../src/report/figures/marks.js';
+import { pageSheet } from '../../src/report/figures/plot-frame.js';
+import type { ReproduceRow, Role } from '../../src/run/result.js';
 
 const LOOKS: Readonly<Record<Role, { readonly color: string; readonly radius: number; readonly opacity: number }>> = {
   validation: { color: COLORS['member-2'].light, radius: 3.6, opacity: 1 },
