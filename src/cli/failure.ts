@@ -67,9 +67,9 @@ function explainCause(error: unknown): Explanation {
       exitCode: EXIT.badInput,
     };
   }
-  if (error instanceof UsageError) {
-    const hint = error.hint === undefined ? '' : `\nhint: ${error.hint}`;
-    return { text: `error: ${error.message}${hint}\n`, exitCode: EXIT.badInput };
+  if (error instanceof Error && error.name === 'UsageError') {
+    const { message, hint } = error as UsageError;
+    return { text: `error: ${message}${hint === undefined ? '' : `\nhint: ${hint}`}\n`, exitCode: EXIT.badInput };
   }
   if (error instanceof Error && error.name === 'PlugInError' && !error.message.includes('\nhint: ')) {
     return { text: `error: ${error.message}\nhint: ${PLUG_IN_GUIDE}\n`, exitCode: EXIT.badInput };

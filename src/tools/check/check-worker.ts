@@ -1,6 +1,6 @@
 /*
  * The worker thread of `etcdsim check` and `replay` (check-in-worker.ts starts it). A job runs a batch of random runs, shrinks
- * a failing run to a counterexample, replays a counterexample, or checks a balancer plug-in against its rules (B1, B2, ...).
+ * a failing run to a counterexample, replays a counterexample, judges a history, or checks a balancer plug-in against its rules (B1, B2, ...).
  *
  * The `watchdog` lets the main thread notice a plug-in that never returns. A *mutant* is a built-in bug that can be switched
  * on.
@@ -17,6 +17,7 @@ import type { CheckJob, CheckResults } from './check-in-worker.js';
 import { replayAndConfirm } from './confirm.js';
 import { checkFreshPolicies } from './contract/suite.js';
 import { mutantNamed } from './index.js';
+import { judgeHistoryAt } from './judge-history.js';
 import { withRaftProgram } from './raft-program.js';
 
 /** A thread serves one executor, so all its searches have the same plug-ins. Their files are read once. */
@@ -40,6 +41,8 @@ export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResu
         job.library,
         withPlugInFiles(job.counterexample.plugIns ?? [], watchdog),
       );
+    case 'history':
+      return judgeHistoryAt(job);
     case 'balancer': {
       const balancer = new PlugInCode([job.file]);
       const withPolicy = <Result>(use: (policy: PickerPolicy) => Result): Promise<Result> =>
