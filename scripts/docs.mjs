@@ -23,7 +23,7 @@ import {
   thesisTable,
   wrongSimulationTable,
 } from './docs/accuracy.mjs';
-import { checkPowerTable } from './docs/check-power.mjs';
+import { checkPowerTable, publishedBugsTable } from './docs/check-power.mjs';
 import { commandReference } from './docs/commands.mjs';
 import {
   balancersInTroubleTable,
@@ -84,6 +84,7 @@ export const BLOCKS = {
   'precautions-table': precautionsTable,
   'check-settings-table': checkSettingsTable,
   'check-power-table': checkPowerTable,
+  'published-bugs-table': publishedBugsTable,
   'example-safety-test': exampleFile('safety.test.mjs'),
   'suite-table': suiteTable,
   'suite-references': suiteReferences,

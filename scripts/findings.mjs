@@ -8,6 +8,7 @@
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { until } from '../dist/tools/verify/real/clock.js';
 import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
 import { findProgram, isExecutable, Processes } from '../dist/tools/verify/real/processes.js';
 import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
@@ -28,24 +29,44 @@ function readArguments() {
   if (etcd === undefined || !isExecutable(etcd))
     throw new Error(`${values.etcd ?? 'etcd'}: no such program\nhint: name one with --etcd`);
   const release = releaseOf(etcd);
-  const { cluster, before3_6, needs3_6, extraFsyncMs, hasControl, run } = FINDINGS[name];
+  const { cluster, before3_6, needs3_6, extraFsyncMs, needsStrace, hasControl, run } = FINDINGS[name];
   const isControl = values.control === true;
   if (isControl && !hasControl) throw new Error(`--control: ${name} has no control`);
   const isOld = /^3\.[0-5]\./.test(release);
   if (isOld && needs3_6)
     throw new Error(`${name} needs etcd 3.6 or later, found ${release}\nhint: name one with --etcd`);
+  if (needsStrace) findStrace();
   const finding = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run, isControl };
   const command = extraFsyncMs === undefined ? [etcd] : withSlowFsync(etcd, extraFsyncMs);
   return { finding, command, release, trials: values.trials && Number(values.trials) };
 }
 
-/** The command that runs etcd under strace, which delays each fsync. With -D, signals still go to etcd itself. */
-function withSlowFsync(etcd, extraMs) {
+function findStrace() {
   const strace = findProgram('strace');
   if (strace === undefined)
     throw new Error('strace: no such program\nhint: install it, since this trial slows down fsyncs');
+  return strace;
+}
+
+/** The command with which strace delays each fsync. It still needs the program or the process. */
+function delayingFsync(extraMs) {
   const delay = ['-e', 'trace=fdatasync', '-e', `inject=fdatasync:delay_exit=${1000 * extraMs}`];
-  return [strace, '-D', '-f', '--seccomp-bpf', '-o', '/dev/null', ...delay, etcd];
+  return [findStrace(), '-f', '-o', '/dev/null', ...delay];
+}
+
+/** The command that runs etcd with slow fsyncs. With -D, signals still go to etcd itself. */
+function withSlowFsync(etcd, extraMs) {
+  return [...delayingFsync(extraMs), '-D', '--seccomp-bpf', etcd];
+}
+
+/** Slows down the fsyncs of a running member. @throws Error if strace may not attach to it */
+async function slowDownFsync(processes, member, extraMs) {
+  let isAttached = false;
+  const onLine = (line) => {
+    isAttached ||= line.includes(' attached');
+  };
+  processes.start('strace', [...delayingFsync(extraMs), '-p', String(member.pid)], { onLine });
+  await until('strace to attach', () => isAttached);
 }
 
 /** Returns the release, such as `3.6.17`. @throws Error if the program is not etcd */
@@ -66,7 +87,14 @@ async function runTrial({ cluster: settings, run, isControl }, command) {
     cluster = await loopbackCluster(processes, { cluster: settings }, () => command);
     const { leader, members, parts } = cluster;
     const followers = members.filter((member) => member !== leader);
-    const outcome = run({ cluster, leader, followers, network: parts.network, isControl });
+    const outcome = run({
+      cluster,
+      leader,
+      followers,
+      network: parts.network,
+      isControl,
+      slowDownFsync: (member, extraMs) => slowDownFsync(processes, member, extraMs),
+    });
     return await outcome.catch(({ message }) => ({ text: `inconclusive: ${message}` }));
   } finally {
     cluster?.parts.network.close();

@@ -42,3 +42,19 @@ export function measuredWith(mutantsVersion, { version, repeated }) {
   const gone = repeated?.gone ? `, except ${repeated.gone} whose source lines have changed` : '';
   return `The built-in mutants were measured with etcdsim ${mutantsVersion}. All mechanical changes were measured with ${version}${again}${gone}.`;
 }
+
+/** How many of its searches found each imitation of a published bug, from results/published-bugs/. */
+export function publishedBugsTable() {
+  const searches = Object.values(
+    Object.groupBy(JSON.parse(read('results/published-bugs/searches.json')), ({ bug }) => bug),
+  );
+  const rows = searches.map((own) => {
+    const [{ imitates, isHeldOut }] = own;
+    return [
+      imitates,
+      isHeldOut ? 'yes' : 'no',
+      `${own.filter(({ result }) => result === 'found').length} of ${own.length}`,
+    ];
+  });
+  return markdownTable(['bug', 'held out', 'found in'], rows);
+}

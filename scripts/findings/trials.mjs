@@ -1,10 +1,11 @@
 // Defines one trial per finding. `cluster` has the same format as in a scenario; omitted settings use etcd's defaults.
-// `before3_6` has further settings for older releases, and `extraFsyncMs` slows down every fsync.
+// `before3_6` has further settings for older releases, and `extraFsyncMs` slows down every fsync. A trial that `needsStrace` does so itself.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../dist/tools/verify/real/clock.js';
 import { call, Lease } from './gateway.mjs';
 import { renewAtLaggingLeader } from './lagging-leader.mjs';
+import { renewBehindBacklog } from './large-backlog.mjs';
 import { block, delay } from './links.mjs';
 import { readAtSurvivor } from './single-voter.mjs';
 import { commitWithTwoOfFour, writeAfterSnapshot } from './snapshots.mjs';
@@ -26,6 +27,12 @@ export const FINDINGS = {
   'paused-leader': { cluster: { members: 3 }, run: renewWhileLeaderIsPaused },
   'queued-revocations': { cluster: { members: 3 }, run: renewWhileRevocationsAreQueued },
   'lagging-leader': { cluster: { members: 3 }, run: renewAtLaggingLeader },
+  'large-backlog': {
+    cluster: { members: 3, raft: { 'election-timeout': '2s' } },
+    needsStrace: true,
+    hasControl: true,
+    run: renewBehindBacklog,
+  },
   // In 3.4, a new member does not start while another member is paused, because it waits for the paused member's version.
   'overtaken-change': { cluster: { members: 3 }, needs3_6: true, run: commitWithTwoOfFour },
   // Earlier releases refuse to add a member while another is down, unless --strict-reconfig-check is off.

@@ -4,3 +4,9 @@ export const MUTATIONS = { command: 'node scripts/mutation/score.mjs', size: 200
 
 /** The search was not developed with these seeds. */
 export const MUTANTS = { command: 'node scripts/mutation/seeded-bugs.mjs', seeds: ['7201', '7202', '7203'] };
+
+/** Nor was it developed with these. */
+export const PUBLISHED = {
+  command: 'node scripts/mutation/published-bugs.mjs',
+  seeds: ['9101', '9102', '9103', '9104', '9105'],
+};

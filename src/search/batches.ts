@@ -23,8 +23,8 @@ const VARIED_RATIO = 0.5;
  */
 const MIN_BATCHES_AHEAD = 16;
 const DEFAULT_RUNS = 800;
-/** Each run loads its plug-ins again, which takes longer than a run of the core. */
-const PLUG_IN_SLOWDOWN = 5;
+/** A variant that the core cannot run gets the core's time for further runs of complete members. */
+const DEFAULT_RUNS_WITHOUT_CORE = 1400;
 
 /**
  * Fills in the default numbers of runs. `runs` counts runs of complete members. By default, the core gets about as much real
@@ -32,10 +32,10 @@ const PLUG_IN_SLOWDOWN = 5;
  */
 export function budgetOf(
   given: { readonly runs?: number | undefined; readonly coreRuns?: number | undefined },
-  hasPlugIns = false,
+  hasVariantWithoutCore = false,
 ): Budget {
-  const { runs = DEFAULT_RUNS } = given;
-  const coreRunsPerMemberRun = BATCH_RUNS.core / BATCH_RUNS.members / (hasPlugIns ? PLUG_IN_SLOWDOWN : 1);
+  const { runs = hasVariantWithoutCore ? DEFAULT_RUNS_WITHOUT_CORE : DEFAULT_RUNS } = given;
+  const coreRunsPerMemberRun = BATCH_RUNS.core / BATCH_RUNS.members;
   const matchedRuns = runs === 0 ? DEFAULT_RUNS : runs;
   return { core: given.coreRuns ?? Math.ceil(matchedRuns * coreRunsPerMemberRun), members: runs };
 }

@@ -6,7 +6,9 @@
  * without a violation proves nothing, and a fix has to pass three tests:
  *
  * 1. The recorded steps show no violation, with the recorded seed or with further seeds.
- * 2. If the user's own code runs in the cluster, a *short search* with the recorded settings and kinds of faults finds none either.
+ * 2. If the user's own code runs in the cluster, two *short searches* find none either. The *narrow* one keeps the schedule's settings
+ *    and kinds of faults, where the bug is most likely to return. The *wide* one keeps only what the user had fixed, since shrinking has
+ *    chosen the smallest cluster, and a fix may cover no other.
  * 3. If the code with the bug is still at hand, the recorded steps still fail on that code.
  *
  * All three count runs instead of seconds, so the verdict is the same on every machine and with any number of threads.
@@ -23,8 +25,13 @@ import { whyUnjudged } from './unjudged.js';
 /** How many seeds a replay tries: the recorded one, and those that follow it. */
 export const REPLAYED_SEEDS = 101;
 
-/** The size of the short search, which runs only at the level of the counterexample. Either level takes a few CPU seconds. */
-const SHORT_SEARCH_RUNS: Budget = { core: 1500, members: 200 };
+/** The sizes of the short searches, which run only at the level of the counterexample. Together they take about 20 CPU seconds. */
+const SHORT_SEARCH_RUNS: Readonly<Record<SearchWidth, Budget>> = {
+  narrow: { core: 1500, members: 200 },
+  wide: { core: 8000, members: 400 },
+};
+
+export type SearchWidth = 'narrow' | 'wide';
 
 /** The run that stands for all seeds of a replay: the first with a violation, or else the one with the recorded seed. */
 export interface SeededRun extends ReplayedRun {
@@ -67,16 +74,18 @@ export interface FixRunner {
 export interface FixReport {
   /** The number of seeds with which the recorded steps ran. */
   readonly seeds: number;
-  /** The number of random runs of the short search. It is 0 if no variant and no balancer of your own took part. */
+  /** The number of random runs of both short searches. It is 0 if no variant and no balancer of your own took part. */
   readonly searchRuns: number;
+  /** How many of those runs drew anew what you had not fixed. It is 0 if the counterexample does not say what that was. */
+  readonly wideSearchRuns: number;
   /** Whether the recorded steps were seen to fail on the code with the bug. False if that code was not at hand. */
   readonly isBugReproduced: boolean;
 }
 
 export type FixVerdict =
   | { readonly kind: 'passed'; readonly report: FixReport }
-  /** The short search has found a violation. */
-  | { readonly kind: 'failed'; readonly shrunk: Shrunk }
+  /** A short search has found a violation. */
+  | { readonly kind: 'failed'; readonly shrunk: Shrunk; readonly width: SearchWidth }
   /** Nothing was violated, but nothing would have been with the bug either. */
   | { readonly kind: 'inconclusive'; readonly reason: string };
 
@@ -87,16 +96,26 @@ export type FixVerdict =
  * @param replayed the result of the first test, which has found no violation
  */
 export async function judgeFix(
-  { schedule, violation: { property } }: Counterexample,
+  { schedule, fixed, violation: { property } }: Counterexample,
   replayed: ReplayedRun,
   runner: FixRunner,
 ): Promise<FixVerdict> {
-  const searched = runsOwnCode(schedule) ? await runner.search(shortSearchOf(schedule)) : undefined;
-  if (searched?.shrunk !== undefined) return { kind: 'failed', shrunk: searched.shrunk };
-  const coverage = searched?.levels[isCore(schedule) ? 'core' : 'members'];
+  const runs = { narrow: 0, wide: 0 };
+  let hasSearchJudged = false;
+  for (const [width, plan] of shortSearchesOf(schedule, fixed)) {
+    const { shrunk, levels } = await runner.search(plan);
+    if (shrunk !== undefined) {
+      // The new counterexample is to be tested like this one.
+      const { fixed: _ofShortSearch, ...found } = shrunk.counterexample;
+      return { kind: 'failed', width, shrunk: { ...shrunk, counterexample: { ...found, ...(fixed && { fixed }) } } };
+    }
+    const coverage = levels[isCore(schedule) ? 'core' : 'members'];
+    runs[width] = coverage.runs;
+    hasSearchJudged ||= Boolean(coverage.occasions[property]);
+  }
 
   // A true fix may keep the recorded steps from ever reaching the property. It is then enough that the search has reached it.
-  if (replayed.unjudged !== undefined && !coverage?.occasions[property])
+  if (replayed.unjudged !== undefined && !hasSearchJudged)
     return { kind: 'inconclusive', reason: `the run did not judge ${property}, since ${replayed.unjudged}` };
 
   const withBug = await runner.replayBug();
@@ -104,7 +123,12 @@ export async function judgeFix(
     const reason = `even with the bug, the recorded steps violate nothing with any of ${REPLAYED_SEEDS} seeds`;
     return { kind: 'inconclusive', reason };
   }
-  const report = { seeds: REPLAYED_SEEDS, searchRuns: coverage?.runs ?? 0, isBugReproduced: withBug !== undefined };
+  const report = {
+    seeds: REPLAYED_SEEDS,
+    searchRuns: runs.narrow + runs.wide,
+    wideSearchRuns: runs.wide,
+    isBugReproduced: withBug !== undefined,
+  };
   return { kind: 'passed', report };
 }
 
@@ -114,21 +138,44 @@ function runsOwnCode(schedule: AnySchedule): boolean {
   return !isCore(schedule) && !balancers.some(({ name }) => name === schedule.settings.balancer);
 }
 
+function shortSearchesOf(schedule: AnySchedule, fixed: Counterexample['fixed']): Map<SearchWidth, ShortSearch> {
+  const searches = new Map<SearchWidth, ShortSearch>();
+  if (!runsOwnCode(schedule)) return searches;
+  searches.set('narrow', narrowSearchOf(schedule));
+  if (fixed !== undefined) searches.set('wide', wideSearchOf(schedule, fixed));
+  return searches;
+}
+
 /** The Raft core cannot be restricted to kinds of faults, so its search shares only the settings. */
-function shortSearchOf(schedule: AnySchedule): ShortSearch {
-  const seed = String(schedule.seed);
-  if (isCore(schedule)) {
-    const budget = { ...SHORT_SEARCH_RUNS, members: 0 };
-    return { seed, budget, constraints: {}, coreSettings: schedule.settings };
-  }
+function narrowSearchOf(schedule: AnySchedule): ShortSearch {
+  const search = { seed: String(schedule.seed), budget: budgetFor(schedule, 'narrow') };
+  if (isCore(schedule)) return { ...search, constraints: {}, coreSettings: schedule.settings };
   const { settings, steps, failIfSlow } = schedule;
   const actions = [...new Set(steps.flatMap((step) => (step.kind === 'fault' ? step.action : [])))];
-  const budget = { ...SHORT_SEARCH_RUNS, core: 0 };
-  return { seed, budget, constraints: { settings, hasAllSettings: true, actions, failIfSlow } };
+  return { ...search, constraints: { settings, hasAllSettings: true, actions, failIfSlow } };
+}
+
+function wideSearchOf(schedule: AnySchedule, { settings, faults }: NonNullable<Counterexample['fixed']>): ShortSearch {
+  const { variant } = schedule.settings;
+  const constraints = {
+    settings: { ...settings, ...(variant && { variant }) },
+    ...(faults && { actions: faults }),
+    failIfSlow: isCore(schedule) ? undefined : schedule.failIfSlow,
+  };
+  return { seed: `${schedule.seed}/wide`, budget: budgetFor(schedule, 'wide'), constraints };
+}
+
+function budgetFor(schedule: AnySchedule, width: SearchWidth): Budget {
+  return { ...SHORT_SEARCH_RUNS[width], [isCore(schedule) ? 'members' : 'core']: 0 };
 }
 
 /** Such as `random runs of the Raft core with the recorded settings`. */
-export function shortSearchText(schedule: AnySchedule): string {
-  if (isCore(schedule)) return `random runs of the ${LEVEL_NAMES.core} with the recorded settings`;
-  return `random runs of ${LEVEL_NAMES.members} with the recorded settings and kinds of faults`;
+export function shortSearchText(schedule: AnySchedule, width: SearchWidth): string {
+  const runs = `random runs of ${isCore(schedule) ? `the ${LEVEL_NAMES.core}` : LEVEL_NAMES.members}`;
+  if (width === 'wide') return `${runs}, drawn as in the search that found the bug`;
+  return `${runs} with the recorded settings${isCore(schedule) ? '' : ' and kinds of faults'}`;
 }
+
+/** What a pass says if its counterexample allowed no wide search. */
+export const NO_WIDE_SEARCH =
+  'not checked: other settings than the recorded ones, since the counterexample does not say which ones you had fixed';

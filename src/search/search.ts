@@ -60,9 +60,15 @@ export async function counterexampleOf(
     counterexample: newCounterexample(
       schedule,
       { ...replayed, violation: replayed.violation ?? found.violation },
-      options,
+      { ...options, fixed: fixedBy(options.constraints) },
     ),
     replayed,
     isCutShort,
   };
+}
+
+/** What a counterexample records of the search that has found it. */
+function fixedBy({ settings = {}, actions }: ScheduleConstraints = {}): Counterexample['fixed'] {
+  const { variant: _variant, ...others } = settings;
+  return { settings: others, ...(actions && { faults: actions }) };
 }

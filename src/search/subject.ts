@@ -116,7 +116,7 @@ export class CheckSubject {
 
   constructor(
     settings: Pick<CheckSettings, 'variant' | 'checkQuorum' | 'electionTicks'>,
-    level: CheckLevel,
+    { level, firstMembers }: { readonly level: CheckLevel; readonly firstMembers: readonly string[] },
     { mutant, plugIns, only, waived = [] }: CheckRunOptions,
   ) {
     this.plugIns = plugIns?.();
@@ -132,7 +132,10 @@ export class CheckSubject {
     this.waived = waived;
     this.isChecked = (property) => (only === undefined || property === only) && !waived.includes(property);
     const chosen = invariants.filter(({ property }) => this.isChecked(property));
-    this.monitor = new SafetyMonitor(chosen.filter((each) => isCheckedAt(level, each)));
+    this.monitor = new SafetyMonitor(
+      chosen.filter((each) => isCheckedAt(level, each)),
+      firstMembers,
+    );
   }
 
   /**

@@ -5,7 +5,7 @@ import { execFile } from '../processes.js';
 const PAGE = readFileSync('docs/studies/found-in-etcd.md', 'utf8');
 const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.mjs .*)$/gm)].map(([, command]) => command!);
 
-const needsStrace = (command: string): boolean => command.includes('single-voter');
+const needsStrace = (command: string): boolean => /single-voter|large-backlog/.test(command);
 
 /** Each command retries until it triggers its race, and spends most of that time waiting. */
 async function expectReproduced(commands: readonly string[]): Promise<void> {
@@ -23,7 +23,7 @@ async function isEtcdOld(): Promise<boolean> {
 test('the commands of "What etcdsim found in etcd" reproduce their bugs on real members', {
   tags: 'etcd',
 }, async () => {
-  expect(COMMANDS).toHaveLength(12);
+  expect(COMMANDS).toHaveLength(14);
   const isOld = await isEtcdOld();
   await expectReproduced(
     COMMANDS.filter((command) => !needsStrace(command) && !(isOld && command.endsWith('overtaken-change'))),
@@ -32,5 +32,9 @@ test('the commands of "What etcdsim found in etcd" reproduce their bugs on real 
 
 test('a real single voter with slow fsyncs serves a stale read', { tags: ['etcd', 'strace'] }, async ({ skip }) => {
   skip(await isEtcdOld(), 'needs etcd 3.6 or later');
-  await expectReproduced(COMMANDS.filter(needsStrace));
+  await expectReproduced(COMMANDS.filter((command) => command.includes('single-voter')));
+});
+
+test('a real leader with slow fsyncs and large values loses a new lease', { tags: ['etcd', 'strace'] }, async () => {
+  await expectReproduced(COMMANDS.filter((command) => command.includes('large-backlog')));
 });

@@ -126,7 +126,7 @@ test.each(LEVELS)(
 );
 
 test('the cluster view shows an empty log for a member whose machine was replaced', () => {
-  const view = new ClusterView();
+  const view = new ClusterView([]);
   const started = { kind: 'started', atUs: 0, member: 'm1', appliedIndex: 0 } as const;
   view.takeIn({ ...started, isRestart: false, term: 1, commitIndex: 3 });
   expect(viewedState(view, 'm1')).toMatchObject({ commitIndex: 3, lastIndex: 3, lastTerm: 1 });

@@ -45,11 +45,11 @@ test.each(CASES)(
   },
 );
 
-const CLUSTER = { names: ['m1', 'm2'], maxPendingRevokes: 2, expiredLeasesAt: () => [] };
+const CLUSTER = { names: ['m1', 'm2'], maxPendingRevokes: 2, maxBatchBytes: 1_048_576, expiredLeasesAt: () => [] };
 
 test('a revocation by a former leader is excused only if it had more expired leases than it revokes at once', () => {
   const causeOf = (expired: number[], { member = 1, term = 4 } = {}) => {
-    const causes = new KnownCauses({ ...CLUSTER, expiredLeasesAt: () => expired });
+    const causes = new KnownCauses({ ...CLUSTER, maxBatchBytes: 1_048_576, expiredLeasesAt: () => expired });
     for (const kind of ['became-leader', 'stepped-down'])
       causes.observe({ kind, member: 'm1', term: 3, atUs: 1 } as MemberEvent);
     const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 2, returnedUs: 3 };

@@ -25,15 +25,18 @@ const idle = (settings: Partial<CheckSettings>): Schedule => ({
 describe('with a fixed delay', () => {
   test.each([
     [60, [800, 2000], [5, 10]],
-    [150, [1800, 2000], [6, 10]],
-    [500, [6000], [20]],
-  ])('of %i ms, the drawn request timeouts are %j and the election ticks %j', (delayMs, timeouts, ticks) => {
-    expect(valuesOf('requestTimeoutMs', { delayMs })).toEqual(new Set(timeouts));
-    expect(valuesOf('electionTicks', { delayMs })).toEqual(new Set(ticks));
-  });
+    [150, [1804, 2000], [7, 10]],
+    [500, [6004], [21]],
+  ])(
+    'of %i ms and an fsync of 1 ms, the drawn request timeouts are %j and the election ticks %j',
+    (delayMs, timeouts, ticks) => {
+      expect(valuesOf('requestTimeoutMs', { delayMs, fsyncMs: 1 })).toEqual(new Set(timeouts));
+      expect(valuesOf('electionTicks', { delayMs, fsyncMs: 1 })).toEqual(new Set(ticks));
+    },
+  );
 
   test('the election timeout is counted in fixed ticks', () => {
-    expect(valuesOf('electionTicks', { delayMs: 500, tickMs: 50 })).toEqual(new Set([40]));
+    expect(valuesOf('electionTicks', { delayMs: 500, fsyncMs: 1, tickMs: 50 })).toEqual(new Set([41]));
   });
 
   test.each([150, 500])('of %i ms, a cluster without faults meets the drawn timeouts', (delayMs) => {
@@ -70,7 +73,7 @@ describe('with a fixed delay', () => {
 
   test('shrinking does not trade a real violation for one that a short timeout causes', async () => {
     const mutant = mutantNamed('forwarded-renewals-ignored');
-    const schedule = idle({ delayMs: 150, requestTimeoutMs: 1800 });
+    const schedule = idle({ delayMs: 150, requestTimeoutMs: 1804 });
     const violation = runSchedule(schedule, { mutant }).violation!;
     const shrinker = new Shrinker({ level: 'members', run: 1, schedule, violation }, { mutant });
     const hasty = idle({ delayMs: 150, requestTimeoutMs: 600 });
@@ -97,3 +100,10 @@ describe('the limit for recovery', () => {
     expect(violation?.property).toBe('Every Client Gets Through');
   });
 });
+
+test.each([{ fsyncMs: 200 }, { delayMs: 100 }, { delayMs: 300 }, { electionTicks: 2 }, { requestTimeoutMs: 50 }])(
+  'with %j fixed, no drawn schedule has a timeout that is too short',
+  (fixed) => {
+    expect(drawn(fixed).flatMap((settings) => shortTimeoutWarnings(settings))).toEqual([]);
+  },
+);

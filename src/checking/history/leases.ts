@@ -11,13 +11,15 @@ import {
   type KeyResponse,
   partsOf,
 } from './etcd-operation.js';
-import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
+import { certaintyOf, precedes, type RecordedOperation } from './recorded-operation.js';
 
 interface LeaseJudgeOptions {
   /** The tolerated error of clocks, as a share of the TTL. */
   readonly driftRatio?: number;
   /** The leases to judge; default: all. */
   readonly leaseIds?: readonly number[];
+  /** Whether the history is simulated, so that a read follows a response of the same microsecond. */
+  readonly hasExactClock?: boolean;
 }
 
 interface Lease {
@@ -34,7 +36,7 @@ interface Lease {
  * Source: etcd API guarantees, "Lease"; etcd server lease/lessor.go.
  */
 export function judgeLeases(records: readonly RecordedOperation[], options: LeaseJudgeOptions = {}): Violation[] {
-  const { driftRatio = 0, leaseIds } = options;
+  const { driftRatio = 0, leaseIds, hasExactClock = false } = options;
   const leases = collectLeases(records);
   const found: Violation[] = [];
   const keys = leasedKeys(records);
@@ -48,7 +50,8 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
       if (lease === undefined || lease.isRevoked || !coversKey(key, request)) continue;
       if (shown.has(key) || leaseIds?.includes(leaseId) === false) continue;
       const earliestExpiryUs = lease.renewedUs + lease.ttlUs * (1 - driftRatio);
-      if (invokedUs <= putReturnedUs || returnedUs >= earliestExpiryUs) continue;
+      const followsPut = precedes({ returnedUs: putReturnedUs }, { invokedUs }, hasExactClock);
+      if (!followsPut || returnedUs >= earliestExpiryUs) continue;
       const text = `${key} is gone ${milliseconds(earliestExpiryUs - returnedUs)} before lease ${leaseId} may end`;
       found.push({ property: 'Lease Lives Its Time', atUs: returnedUs, member: outcome.header.member, text });
     }

@@ -50,8 +50,12 @@ export class ClusterView {
   private readonly awaitingInitialLog = new Set<string>();
   private nextDigest = 1;
 
-  /** The names of the members that have started so far. */
-  readonly names: string[] = [];
+  /** The names of the members that start with the cluster, followed by those that have started since. */
+  readonly names: string[];
+
+  constructor(firstMembers: readonly string[]) {
+    this.names = [...firstMembers];
+  }
 
   member(name: string): MemberView {
     let view = this.members.get(name);
@@ -156,7 +160,7 @@ export class ClusterView {
     // Only an empty disk has term 0. The member's machine may have been replaced.
     if (term === 0) member.log.restart({ index: 0, term, hash: EMPTY_LOG_HASH });
     if (event.isRestart) return;
-    this.names.push(event.member);
+    if (!this.names.includes(event.member)) this.names.push(event.member);
 
     // The initial log is committed from the start. These entries stand in for it, until a later event tells its content.
     for (let index = member.log.lastIndex + 1; index <= commitIndex; index++) member.log.append(index, term, 0);

@@ -20,17 +20,17 @@ const SENT_US = new WeakMap<Message, number>();
 /** What a variant sees of one process, and the bookkeeping that etcd itself does not need. */
 export class VariantView {
   readonly member: VariantMember;
-  private readonly process: DecidingProcess;
-  private readonly raft: Raft;
+  readonly process: DecidingProcess;
+  readonly raft: Raft;
   /** By follower, the newest heartbeat that it has acknowledged. `ackedUs` is when that heartbeat was sent. */
   private readonly acks = new Map<MemberId, { term: number; ackedUs: number; rttUs: number }>();
-  private leaderHeardUs = 0;
-  private handedOverInTerm = -1;
+  leaderHeardUs = 0;
+  handedOverInTerm = -1;
 
   constructor(process: DecidingProcess, own: Pick<VariantMember, 'options' | 'memory'>) {
     this.process = process;
     this.raft = process.raw.raft;
-    this.member = Object.freeze(this.newMember(own));
+    this.member = Object.freeze(new ReadOnlyMember(this, own)) as unknown as VariantMember;
   }
 
   readonly nameOf = (id: MemberId): string => this.process.addresses[id - 1]!.name;
@@ -70,7 +70,7 @@ export class VariantView {
     }
   }
 
-  private followers(): readonly FollowerView[] {
+  followers(): readonly FollowerView[] {
     const { state, tracker, term, id: self } = this.raft;
     if (state !== 'StateLeader') return [];
     const others = tracker.configuration.voters.incoming.filter((id) => id !== self);
@@ -81,64 +81,61 @@ export class VariantView {
       return { name: this.nameOf(id), matchIndex, ackedUs: ack?.ackedUs, rttUs: ack?.rttUs };
     });
   }
+}
 
-  /**
-   * Builds the view from values and closures, so that a variant cannot reach the process through it. `timeRead` reports
-   * that the variant's decisions may depend on timing.
-   */
-  private newMember({ options, memory }: Pick<VariantMember, 'options' | 'memory'>): VariantMember {
-    const view = this;
-    const { process, raft, nameOf } = this;
-    const { name, raft: settings } = process.config;
-    return {
+type FixedFact = 'name' | 'options' | 'memory' | 'heartbeatIntervalUs' | 'electionTimeoutUs' | 'stream';
+
+/** Reports that the variant's decisions may depend on timing. */
+function readingTime<Value>(read: (view: VariantView) => Value): (view: VariantView) => Value {
+  return (view) => {
+    view.process.timeRead?.();
+    return read(view);
+  };
+}
+
+/** How to read each fact that changes while the process runs. */
+const CHANGING_FACTS: {
+  readonly [Name in Exclude<keyof VariantMember, FixedFact>]: (view: VariantView) => VariantMember[Name];
+} = {
+  role: ({ raft }) => ROLE_OF_STATE[raft.state],
+  term: ({ raft }) => raft.term,
+  leader: ({ process, raft }) => process.addresses[raft.lead - 1]?.name,
+  voters: ({ raft, nameOf }) => raft.tracker.configuration.voters.incoming.map(nameOf),
+  isJoint: ({ raft }) => raft.tracker.configuration.voters.outgoing.length > 0,
+  lastIndex: ({ raft }) => raft.log.lastIndex(),
+  lastTerm: ({ raft }) => raft.log.lastTerm(),
+  commitIndex: ({ raft }) => raft.log.committed,
+  appliedIndex: ({ process }) => process.applier.appliedIndex,
+  clockUs: readingTime(({ process }) => process.clockUs()),
+  leaderHeardUs: readingTime((view) => view.leaderHeardUs),
+  followers: readingTime((view) => view.followers()),
+  hasHandedOver: (view) => view.handedOverInTerm === view.raft.term,
+};
+
+/** The object that a variant gets. The view is private to it, so that a variant cannot reach the process. */
+class ReadOnlyMember {
+  /** All members share their getters. V8 keeps getters among its long-lived objects, so closures would keep each finished run in memory. */
+  static readonly #getters = Object.entries(CHANGING_FACTS).map(([name, read]) => {
+    function get(this: ReadOnlyMember): unknown {
+      return read(this.#view);
+    }
+    return [name, { enumerable: true, get }] as const;
+  });
+  readonly #view: VariantView;
+
+  constructor(view: VariantView, { options, memory }: Pick<VariantMember, 'options' | 'memory'>) {
+    this.#view = view;
+    const { config, streams } = view.process;
+    const { name, raft } = config;
+    const fixedFacts: Pick<VariantMember, FixedFact> = {
       name,
       options,
       memory,
-      heartbeatIntervalUs: settings.heartbeatIntervalUs,
-      electionTimeoutUs: settings.electionTimeoutUs,
-      stream: (purpose): Stream => process.streams.stream(`etcd/${name}/variant/${purpose}`),
-      get role() {
-        return ROLE_OF_STATE[raft.state];
-      },
-      get term() {
-        return raft.term;
-      },
-      get leader() {
-        return process.addresses[raft.lead - 1]?.name;
-      },
-      get voters() {
-        return raft.tracker.configuration.voters.incoming.map(nameOf);
-      },
-      get isJoint() {
-        return raft.tracker.configuration.voters.outgoing.length > 0;
-      },
-      get lastIndex() {
-        return raft.log.lastIndex();
-      },
-      get lastTerm() {
-        return raft.log.lastTerm();
-      },
-      get commitIndex() {
-        return raft.log.committed;
-      },
-      get appliedIndex() {
-        return process.applier.appliedIndex;
-      },
-      get clockUs() {
-        process.timeRead?.();
-        return process.clockUs();
-      },
-      get leaderHeardUs() {
-        process.timeRead?.();
-        return view.leaderHeardUs;
-      },
-      get followers() {
-        process.timeRead?.();
-        return view.followers();
-      },
-      get hasHandedOver() {
-        return view.handedOverInTerm === raft.term;
-      },
+      heartbeatIntervalUs: raft.heartbeatIntervalUs,
+      electionTimeoutUs: raft.electionTimeoutUs,
+      stream: (purpose): Stream => streams.stream(`etcd/${name}/variant/${purpose}`),
     };
+    Object.assign(this, fixedFacts);
+    for (const [fact, getter] of ReadOnlyMember.#getters) Object.defineProperty(this, fact, getter);
   }
 }

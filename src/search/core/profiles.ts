@@ -54,6 +54,7 @@ const ANYTHING: WalkProfile = {
     ['progressed', [0, 0, 2], (walk) => walk.partition()],
     ['progressed', [0, 0, 0, 2], (walk, node) => walk.losePower(node)],
     ['progressed', [0, 0, 6], (walk) => walk.cluster.act('read', walk.leader())],
+    ['progressed', [0, 8], (walk) => walk.readAtDeposedLeader()],
     // Every member that lags then needs a snapshot, even one whose conflicting log is longer than that snapshot.
     ['progressed', [0, 0, 8], (walk, node) => walk.cluster.act('compact', node)],
   ],

@@ -28,7 +28,7 @@ import { type Exploration, explore } from '../../search/explore.js';
 import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-out.js';
 import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
 import type { CheckSettings } from '../../search/members/schedule.js';
-import { type FixReport, judgeFix, replayUntilViolated } from '../../search/regression.js';
+import { type FixReport, judgeFix, NO_WIDE_SEARCH, replayUntilViolated } from '../../search/regression.js';
 import { counterexampleOf } from '../../search/search.js';
 import { type SlowRecoveries, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
 import type { WithPlugIns } from '../../search/with-plug-ins.js';
@@ -125,7 +125,7 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   const given = { ...options.settings, ...(variantSetting && { variant: undefined }) };
   const reader = { functionName: 'checkSafety', level: 'members' } as const;
   const { settings, problems } = readSettings(reader, { given, ifInvalid: 'refused' });
-  const { core, members: runs } = budgetOf(options);
+  const { core, members: runs } = budgetOf(options, whyNotCore({}, described) !== undefined);
   const failIfSlow = failIfSlowOf(options, { functionName: 'checkSafety', isCoreOnly: runs === 0 });
   const constraints = { settings: { ...settings, ...variantSetting }, ...(actions && { actions }), failIfSlow };
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
@@ -214,7 +214,9 @@ export async function checkFixed(stored: Counterexample, options: FixOptions = {
   if (needsClock) throw coreCannotRun('it needs a clock');
   if (violation !== undefined) {
     const schedule = { ...counterexample.schedule, seed: otherSeed };
-    throw new CounterexampleError(newCounterexample(schedule, { ...run, violation }, setup));
+    throw new CounterexampleError(
+      newCounterexample(schedule, { ...run, violation }, { ...setup, fixed: recorded.fixed }),
+    );
   }
 
   // Make the other tests.
@@ -235,6 +237,7 @@ export async function checkFixed(stored: Counterexample, options: FixOptions = {
   if (verdict.kind === 'failed') throw new CounterexampleError(verdict.shrunk.counterexample);
   if (verdict.kind === 'inconclusive') throw cannotTell(verdict.reason);
   if (slowWait !== undefined) warnOnce(`${slowRunText(slowWait)}; ${SLOW_HINT}`);
+  if (verdict.report.searchRuns > 0 && recorded.fixed === undefined) warnOnce(`checkFixed: ${NO_WIDE_SEARCH}`);
   return verdict.report;
 }
 

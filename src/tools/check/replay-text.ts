@@ -3,7 +3,7 @@
 import { isAboutLiveness, RECOVERS_IN_TIME } from '../../checking/properties.js';
 import { version } from '../../cli/package-info.js';
 import { type Counterexample, counterexampleLines } from '../../search/counterexample.js';
-import { type FixReport, REPLAYED_SEEDS, shortSearchText } from '../../search/regression.js';
+import { type FixReport, NO_WIDE_SEARCH, REPLAYED_SEEDS, shortSearchText } from '../../search/regression.js';
 import { shellWord } from '../../words/shell.js';
 import type { ConfirmedRun } from './confirm.js';
 import type { LibraryOptions } from './core-only.js';
@@ -72,7 +72,11 @@ export function passLines(
     ];
   }
   const lines = [`passed: the recorded steps with ${report.seeds} seeds`];
-  if (report.searchRuns > 0) lines.push(`passed: ${report.searchRuns} ${shortSearchText(schedule)}`);
+  const { searchRuns, wideSearchRuns } = report;
+  if (searchRuns > 0) {
+    lines.push(`passed: ${searchRuns - wideSearchRuns} ${shortSearchText(schedule, 'narrow')}`);
+    lines.push(wideSearchRuns > 0 ? `passed: ${wideSearchRuns} ${shortSearchText(schedule, 'wide')}` : NO_WIDE_SEARCH);
+  }
   const bug = mutant === undefined ? `the recorded variant ${variant?.file}` : `the mutant ${mutant}`;
   const unchecked = 'not checked: whether those steps still fail with the bug, since its code is not at hand';
   return [...lines, report.isBugReproduced ? `the recorded steps still fail with ${bug}` : unchecked];

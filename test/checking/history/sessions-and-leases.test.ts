@@ -77,3 +77,13 @@ it('calls that touch are concurrent in a recorded history, and ordered in a simu
   expect(judgeSessions(touching)).toEqual([]);
   expect(judgeSessions(touching, [], { hasExactClock: true })).toHaveLength(1);
 });
+
+it('a read in the microsecond of the put counts for its lease only in a simulated history', () => {
+  const lease = { kind: 'lease', header: header(1), leaseId: 7, ttlSec: 10 } as const;
+  const records = [
+    call(0, { kind: 'lease-grant', ttlSec: 10 }, lease),
+    call(1, { kind: 'put', key: 'a', value, leaseId: 7 }, { kind: 'put', header: header(2) }),
+    { ...read(1, 2), invokedUs: SECOND + 1000, returnedUs: SECOND + 2000 },
+  ];
+  expect([judgeLeases(records).length, judgeLeases(records, { hasExactClock: true }).length]).toEqual([0, 1]);
+});

@@ -35,7 +35,7 @@ const crash: Event = { kind: 'crashed' };
 /** The first violation of each property. */
 function watch(steps: readonly Step[]): Violation[] {
   const found = new Map<string, Violation>();
-  const monitor = new SafetyMonitor(invariants, (violation) => {
+  const monitor = new SafetyMonitor(invariants, [], (violation) => {
     if (!found.has(violation.property)) found.set(violation.property, violation);
   });
   steps.forEach(([member, event], i) => {
@@ -254,7 +254,7 @@ describe('the safety monitor', () => {
   });
 
   it('throws an error that names the property, the time and the members', () => {
-    const monitor = new SafetyMonitor(invariants);
+    const monitor = new SafetyMonitor(invariants, []);
     monitor.observe({ atUs: 12_398_020, member: 'm1', kind: 'became-leader', term: 7 });
     const second = (): void => monitor.observe({ atUs: 12_403_517, member: 'm3', kind: 'became-leader', term: 7 });
     expect(second).toThrow(
@@ -265,7 +265,7 @@ describe('the safety monitor', () => {
         text: 'term 7 has two leaders: m1 since 12398.020 ms, m3 since 12403.517 ms',
       }),
     );
-    expect(() => new SafetyMonitor(invariants).observe({ atUs: 1, member: 'm1', ...append(entry(2, 1)) })).toThrow(
+    expect(() => new SafetyMonitor(invariants, []).observe({ atUs: 1, member: 'm1', ...append(entry(2, 1)) })).toThrow(
       'violated: Log Matching at 0.001 ms\n  m1 has a gap: its log ends at 0, and index 2 follows',
     );
   });

@@ -82,7 +82,7 @@ describe('the example invariant', () => {
   it('reports an entry that is applied out of order, except after a restart', async () => {
     const [plugIn] = await loadPlugIns([`${EXAMPLES}applied-order-invariant.js`]);
     if (plugIn?.kind !== 'invariant') throw new Error('expected an invariant');
-    const check = plugIn.object.start(new ClusterView());
+    const check = plugIn.object.start(new ClusterView([]));
     const applied = (index: number) =>
       ({
         atUs: 0,

@@ -66,7 +66,7 @@ describe('a failed assertion in an invariant', () => {
 
   test('is a violation in start too', () => {
     const start: Invariant['start'] = ({ names }) => assert.fail(`${names.length} members`);
-    expect(Object(errorOf({ ...onTerm(() => {}), start })).violation.text).toBe('in start: 0 members');
+    expect(Object(errorOf({ ...onTerm(() => {}), start })).violation.text).toBe('in start: 3 members');
   });
 });
 

@@ -1,0 +1,69 @@
+// Tests whether `etcdsim replay --fixed` tells a whole fix from a *partial* one, which mends the bug only for some settings, among them
+// those of the counterexample. Needs a build, and takes about eight CPU minutes. Arguments select bugs by name.
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+
+/** A quorum that is wrong unless `isMended(m)`. Its cluster keeps its members. */
+const quorum = (decision, wrong) =>
+  `${decision}: (m, { members, voters, etcd }) => (isMended(m) ? etcd : ${wrong}), allowsMembershipChange: () => false`;
+const HALF = '2 * members.length >= voters.length';
+const TWO = 'members.length >= Math.min(2, voters.length)';
+
+// Each returns the condition under which a partial fix applies, from the settings of the counterexample.
+const thatSize = ({ voters }) => `m.voters.length === ${voters}`;
+const upToThatSize = ({ voters }) => `m.voters.length <= ${voters}`;
+const thatTimeout = ({ tickMs, electionTicks }) => `m.electionTimeoutUs === ${1000 * tickMs * electionTicks}`;
+
+/** By name: the variant's decisions, and the extent of its partial fix. */
+const BUGS = {
+  'half-elects': [quorum('isElectionQuorum', HALF), upToThatSize],
+  'one-commits': [quorum('isCommitQuorum', 'members.length >= 1'), thatSize],
+  'two-elect': [quorum('isElectionQuorum', TWO), upToThatSize],
+  'two-commit': [quorum('isCommitQuorum', TWO), upToThatSize],
+  'two-confirm-a-read': [quorum('isReadQuorum', TWO), upToThatSize],
+  'votes-by-length': ['grantsVote: (m, q) => (isMended(m) ? q.etcd : q.lastIndex >= m.lastIndex)', thatSize],
+  'no-fsync': ['waitsForFsync: isMended', thatSize],
+  'leader-reads-locally': ["readsLocally: (m) => !isMended(m) && m.role === 'leader'", thatSize],
+  'followers-read-locally': ["readsLocally: (m) => !isMended(m) && m.role === 'follower'", thatTimeout],
+  'endless-lease': ['holdsLease: (m) => !isMended(m)', thatSize],
+};
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUGS);
+const passed = { partial: 0, whole: 0 };
+for (const name of names) {
+  const [decisions, extentOf] = BUGS[name];
+  const folder = mkdtempSync(join(tmpdir(), 'partial-fixes-'));
+  const etcdsim = (isMended, args) => {
+    const variant = `{ name: 'mine', summary: 'a test', decisions: { ${decisions} } }`;
+    writeFileSync(join(folder, 'mine.mjs'), `const isMended = (m) => ${isMended};\nexport default ${variant};\n`);
+    const startMs = performance.now();
+    const result = spawnSync(process.execPath, [MAIN, ...args], { cwd: folder, encoding: 'utf8' });
+    return { ...result, seconds: Math.round((performance.now() - startMs) / 1000) };
+  };
+
+  const search = etcdsim('false', ['check', '--variant', './mine.mjs', '--seed', '1', '--jobs', '1']);
+  if (search.status !== 1) throw new Error(`check has not found ${name}: ${search.stdout}${search.stderr}`);
+  const found = join(folder, 'counterexamples');
+  const file = join(
+    found,
+    readdirSync(found).find((each) => each.endsWith('.json')),
+  );
+  const conditions = { partial: extentOf(JSON.parse(readFileSync(file, 'utf8')).schedule.settings), whole: 'true' };
+
+  console.log(`${name}: ${/^found in .*/m.exec(search.stdout)[0]}`);
+  for (const [extent, isMended] of Object.entries(conditions)) {
+    const { status, seconds } = etcdsim(isMended, ['replay', file, '--fixed']);
+    passed[extent] += Number(status === 0);
+    console.log(`  mended if ${isMended}: exit code ${status} after ${seconds} s`);
+  }
+  rmSync(folder, { recursive: true });
+}
+console.log(
+  `passed: ${passed.partial} of ${names.length} partial fixes, and ${passed.whole} of ${names.length} whole fixes`,
+);

@@ -1,0 +1,35 @@
+/* etcd can report a new lease as gone if its grant was committed behind over 1 MiB. `check` excuses that, and nothing like it. */
+
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.js';
+import { KNOWN_CAUSES } from '../../src/search/members/known-behaviour.js';
+import { runSchedule } from '../../src/search/members/run.js';
+import type { Schedule } from '../../src/search/members/schedule.js';
+import { withSeedThat } from './seed-search.js';
+
+function stored(name: string) {
+  const { schedule, mutant } = readCounterexample(
+    readFileSync(`test/search/renewals/${name}.json`, 'utf8'),
+  ) as Counterexample;
+  return { schedule: schedule as Schedule, mutant: mutantNamed(mutant) };
+}
+
+test.each(['renewal', 'renewal-drawn'])('%s is excused', (name) => {
+  const reached = withSeedThat(
+    stored(name).schedule,
+    (each) => runSchedule(each).known?.cause === KNOWN_CAUSES.largeBacklog,
+  );
+  expect(runSchedule(reached).violation).toBeUndefined();
+});
+
+test.each(['expired-lease-renewed', 'lease-clocks-never-restarted', 'lessor-never-demoted'])(
+  '%s still fails',
+  (name) => {
+    const { schedule, mutant } = stored(name);
+    const violationOf = (each: Schedule) => runSchedule(each, { mutant }).violation;
+    expect(violationOf(withSeedThat(schedule, (each) => violationOf(each) !== undefined))?.property).toBe(
+      'Lease Lives Its Time',
+    );
+  },
+);
