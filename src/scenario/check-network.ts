@@ -9,7 +9,7 @@ import { listed } from '../words/list.js';
 import { type CheckContext, checkName } from './check-context.js';
 import type { NetworkFile } from './network.js';
 import type { KeyPath } from './path.js';
-import { MONITOR_HOST } from './resolve-network.js';
+import { betweenZones, MONITOR_HOST } from './resolve-network.js';
 
 export function checkNetwork(context: CheckContext): void {
   const { file, hosts } = context;
@@ -105,6 +105,8 @@ function checkZones(context: CheckContext): void {
   }
   if (zones !== undefined && uses.length > 0) checkHostsWithoutZone(context);
 
+  checkJitterAndLoss(context, uses);
+
   // `rtt` is one value for all pairs of zones, or a matrix that must cover the zones in use.
   if (typeof rtt === 'number') {
     checkUniformRtt(context, uses);
@@ -151,6 +153,44 @@ type Matrix = Readonly<Record<string, Readonly<Record<string, number>>>>;
 function rttBetween(rtt: Matrix, from: string, to: string): number | undefined {
   const row = Object.hasOwn(rtt, from) ? rtt[from]! : {};
   return Object.hasOwn(row, to) ? row[to] : undefined;
+}
+
+function checkJitterAndLoss(context: CheckContext, uses: readonly ZoneUse[]): void {
+  const { rtt, jitter, loss } = context.file.network?.zones ?? {};
+  const inUse = [...new Set(uses.map(({ zone }) => zone))];
+  const withRtt =
+    typeof rtt === 'object' ? Object.entries(rtt).flatMap(([zone, row]) => [zone, ...Object.keys(row)]) : [];
+  const known = [...new Set([...inUse, ...withRtt])];
+  for (const [key, setting] of Object.entries({ jitter, loss })) {
+    if (typeof setting !== 'object') continue;
+    for (const [from, row] of Object.entries(setting)) {
+      const path: KeyPath = ['network', 'zones', key, from];
+      checkName(context, { path, atKey: true, name: from, what: 'zone', known });
+      for (const [to, value] of Object.entries(row)) {
+        checkName(context, { path: [...path, to], atKey: true, name: to, what: 'zone', known });
+        if (from > to && (rttBetween(setting, to, from) ?? value) !== value) {
+          const message = `expected one ${key} between ${to} and ${from}, found two`;
+          context.add({
+            path: [...path, to],
+            message,
+            hint: 'give each pair once; network.links can differ by direction',
+          });
+        }
+      }
+    }
+  }
+
+  // A delay cannot be negative, so more jitter would raise the mean RTT.
+  for (const [i, one] of inUse.entries()) {
+    for (const other of inUse.slice(i)) {
+      const [jitterUs = 0, rttUs = 0] = [jitter, rtt].map((setting) => betweenZones(setting, one, other));
+      if (2 * jitterUs <= rttUs) continue;
+      const message = `expected at most ${rttUs / 2000}ms, which is half of the RTT between ${one} and ${other}, found ${jitterUs / 1000}ms`;
+      const hint = 'jitter varies the one-way delay; for distant zones, give it per pair, as in {a: {b: 5ms}}';
+      context.add({ path: ['network', 'zones', 'jitter'], message, hint });
+      return;
+    }
+  }
 }
 
 /** A round trip takes equally long from either end. */

@@ -32,6 +32,8 @@ const BY_PATH: ReadonlyMap<string, unknown> = new Map(
     'network.links': [{ from: 'm1', to: 'm2', delay: '10ms' }],
     'network.zones': { rtt: '10ms', spread: ['a', 'b', 'c'] },
     'network.zones.rtt': '10ms',
+    'network.zones.jitter': '2ms',
+    'network.zones.loss': '0.1%',
     'network.zones.spread': ['a', 'b', 'c'],
     'network.zones.of': { m1: 'a', m2: 'a', m3: 'b', client1: 'a' },
     workload: { kind: 'sequential', operations: 'put', count: 200 },

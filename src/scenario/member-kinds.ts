@@ -71,6 +71,7 @@ function kindsWith(scenario: ResolvedScenario, marksOf: (host: HostConfig) => re
   };
   const pathOf = (from: HostConfig, to: HostConfig): unknown => [
     config.zoneLatencyUs[from.zone ?? '']?.[to.zone ?? ''] ?? 0,
+    config.zoneLinks?.[from.zone ?? '']?.[to.zone ?? ''],
     config.links[`${from.name}->${to.name}`],
   ];
   const links = hosts.map((host) =>

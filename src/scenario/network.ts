@@ -64,7 +64,7 @@ function netemConfig(file: OptionValues<typeof NETEM>, complain: Complain): Nete
     if (distribution !== undefined)
       complain(['distribution'], 'jitter as well', 'it is the distribution of the jitter');
   } else if (jitterUs > 0 && delayUs === undefined) {
-    complain(['jitter'], 'delay as well', 'jitter varies the delay');
+    complain(['jitter'], 'delay as well', 'jitter varies the delay; between zones, use network.zones.jitter');
   }
   if (lossCorrelation !== undefined && typeof loss !== 'number') {
     const hint = 'add loss: 5%; for bursts of loss, write loss: { p: 1%, r: 20% } without a correlation';
@@ -139,6 +139,19 @@ export const NETWORK = {
         type: 'any-of',
         of: [ZONE_MATRIX, { type: 'duration' }, { type: 'names', of: { type: 'names', of: { type: 'duration' } } }],
       })('one RTT for any two zones, a map such as {a: {b: 2ms}}, or aws-regions (as measured in 2017)'),
+      jitter: declareKey({
+        type: 'any-of',
+        of: [{ type: 'duration' }, { type: 'names', of: { type: 'names', of: { type: 'duration' } } }],
+      })(
+        'how much the one-way delay varies between any two zones, or a map such as {a: {b: 1ms}}; at most half of the RTT',
+        { optional: '0ms' },
+      ),
+      loss: declareKey({
+        type: 'any-of',
+        of: [{ type: 'ratio' }, { type: 'names', of: { type: 'names', of: { type: 'ratio' } } }],
+      })('fraction of packets that are lost in each direction between any two zones, or a map such as {a: {b: 1%}}', {
+        optional: '0',
+      }),
       spread: declareKey({ type: 'list', of: { type: 'name' }, minLength: 1, maxLength: 100 })(
         'zones assigned round robin to Kubernetes nodes, and to members and API servers without a zone',
         { optional: 'they have no zone, and no added delay' },

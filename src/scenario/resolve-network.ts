@@ -1,6 +1,6 @@
 /* Turns a scenario's parsed `network` section into the hosts, links and zone latencies of the simulated network. */
 
-import { type HostConfig, NETEM_OFF } from '../model/network/types.js';
+import { type HostConfig, NETEM_OFF, type NetemConfig, type NetworkConfig } from '../model/network/types.js';
 import type { MemberFile } from './cluster.js';
 import type { ClusterConfig, NetworkSection } from './config.js';
 import type { InterfaceSettings, NetworkFile } from './network.js';
@@ -55,10 +55,13 @@ export function resolveNetwork(
   const clientZone = hosts[cluster.topology === 'stacked' ? 0 : members.length]?.zone;
   const monitor = { ...(clientZone !== undefined && { zone: clientZone }), ...host(MONITOR_HOST, undefined) };
   const zones = [...new Set([...spread, ...[...hosts, monitor].flatMap(({ zone }) => zone ?? [])])];
+  const zoneLatencyUs = zoneLatencies(typeof rtt === 'number' ? uniformMatrix(zones, rtt) : rtt);
+  const zoneLinks = zoneLinksOf(zones, zoneLatencyUs, file.zones);
   return {
     config: {
       baseLatency: file.baseLatency,
-      zoneLatencyUs: zoneLatencies(typeof rtt === 'number' ? uniformMatrix(zones, rtt) : rtt),
+      zoneLatencyUs,
+      ...(zoneLinks && { zoneLinks }),
       segmentsPerPacket: file.segmentOffload,
       links: Object.fromEntries((file.links ?? []).map((link) => [`${link.from}->${link.to}`, link.netem])),
     },
@@ -90,6 +93,34 @@ function zoneLatencies(rtt: Matrix): Matrix {
     }
   }
   return oneWay;
+}
+
+/** A setting's value for two zones. One value holds for any two different zones, and a map gives each pair in either order. */
+export function betweenZones(setting: number | Matrix | undefined, one: string, other: string): number | undefined {
+  if (typeof setting !== 'object') return one === other ? undefined : setting;
+  const entry = (from: string, to: string) =>
+    Object.hasOwn(setting, from) && Object.hasOwn(setting[from]!, to) ? setting[from]![to] : undefined;
+  return entry(one, other) ?? entry(other, one);
+}
+
+/** The queues between zones that have jitter or loss; undefined if none has. */
+function zoneLinksOf(
+  zones: readonly string[],
+  oneWayUs: Matrix,
+  file: NetworkFile['zones'],
+): NetworkConfig['zoneLinks'] {
+  const links: Record<string, Record<string, NetemConfig>> = Object.create(null);
+  for (const from of zones) {
+    for (const to of zones) {
+      const [jitterUs = 0, lossRatio = 0] = [file?.jitter, file?.loss].map((setting) =>
+        betweenZones(setting, from, to),
+      );
+      if (jitterUs === 0 && lossRatio === 0) continue;
+      links[from] ??= Object.create(null);
+      links[from]![to] = { ...NETEM_OFF, delayUs: oneWayUs[from]?.[to] ?? 0, jitterUs, lossRatio };
+    }
+  }
+  return Object.keys(links).length > 0 ? links : undefined;
 }
 
 /** The usual round trip between two hosts without jitter and queues, µs. */

@@ -27,6 +27,8 @@ export interface ByteCount {
 /** What the paths of all kinds of traffic from one host to another share. */
 interface Wire {
   link: Netem | undefined;
+  /** The queue between the hosts' zones, if their link has jitter or loss. */
+  readonly zones: Netem | undefined;
   /** When the sender's tap was last told of a packet. */
   tappedUs: number;
 }
@@ -40,7 +42,7 @@ interface PathEnds {
 
 /**
  * The path of one kind of traffic from one host to another: the sender's egress, the link's own discipline if it has one, then the
- * base latency and the latency between the zones.
+ * base latency and the latency between the zones. With jitter or loss between zones, a third discipline adds that latency.
  *
  * Model: packets from two hosts that share a link's queue stay in the order in which they were sent. This matters only if the link
  * has a rate limit and the hosts do not.
@@ -85,7 +87,7 @@ export class Path {
   private readonly drawBaseUs: Sampler | undefined;
 
   constructor(simulator: Simulator, { from, to, sibling }: PathEnds, config: NetworkConfig) {
-    const { baseLatency, zoneLatencyUs, links, segmentsPerPacket = 1 } = config;
+    const { baseLatency, zoneLatencyUs, zoneLinks, links, segmentsPerPacket = 1 } = config;
     const name = `${from.name}->${to.name}`;
     this.simulator = simulator;
     this.from = from;
@@ -95,12 +97,23 @@ export class Path {
     this.autosizes = segmentsPerPacket === 'auto';
     const base: DurationDistribution = this.loopback ? { kind: 'constant', valueUs: LOOPBACK_US } : baseLatency;
     const betweenZonesUs = from.zone && to.zone ? zoneLatencyUs[from.zone]?.[to.zone] : 0;
-    this.zoneUs = this.loopback ? 0 : (betweenZonesUs ?? 0);
+    const zoneLink = from.zone && to.zone && !this.loopback ? zoneLinks?.[from.zone]?.[to.zone] : undefined;
+    this.zoneUs = this.loopback || zoneLink ? 0 : (betweenZonesUs ?? 0);
     this.baseUs = base.kind === 'constant' ? Math.round(base.valueUs) : 0;
     this.baseMeanUs = Math.min(meanUs(base), 1e9);
     this.drawBaseUs =
       base.kind === 'constant' ? undefined : sampler(base, simulator.streams.stream(`network/${name}/base-latency`));
-    this.wire = sibling?.wire ?? { link: undefined, tappedUs: -1 };
+    this.wire = sibling?.wire ?? {
+      link: undefined,
+      zones:
+        zoneLink &&
+        new Netem(zoneLink, {
+          name: `network/${name}/zones`,
+          streams: simulator.streams,
+          packetBytes: this.packetBytes,
+        }),
+      tappedUs: -1,
+    };
     if (sibling === undefined) this.setLink(links[name]);
     else this.refresh();
   }
@@ -127,17 +140,18 @@ export class Path {
   /** Must be called after any change of a host's power or discipline. */
   refresh(): void {
     const { from, to, loopback } = this;
-    const { link } = this.wire;
+    const { link, zones } = this.wire;
     const { egress, line } = from;
     this.passable = !this.isBlocked && from.powered && to.powered;
     this.clean =
-      this.passable && (loopback || [egress, link].every((queue) => !queue || (queue.lossless && !queue.isShort)));
-    this.idle = loopback || (egress.idle && line === undefined && (link?.idle ?? true));
+      this.passable &&
+      (loopback || [egress, link, zones].every((queue) => !queue || (queue.lossless && !queue.isShort)));
+    this.idle = loopback || (egress.idle && line === undefined && (link?.idle ?? true) && zones === undefined);
     this.hasNetemRate = !loopback && (egress.hasRate || (link?.hasRate ?? false));
     this.hasRate = this.hasNetemRate || (!loopback && line !== undefined);
     this.smallQueues = !loopback && line !== undefined && egress.keepsOwners;
     this.packetwise = this.smallQueues || (!loopback && this.autosizes);
-    const netemUs = loopback ? 0 : egress.typicalDelayUs + (link?.typicalDelayUs ?? 0);
+    const netemUs = loopback ? 0 : egress.typicalDelayUs + (link?.typicalDelayUs ?? 0) + (zones?.typicalDelayUs ?? 0);
     this.typicalUs = Math.round(this.baseMeanUs + this.zoneUs + netemUs);
   }
 
@@ -153,6 +167,7 @@ export class Path {
       leavesUs = this.from.egress.enterGroup(nowUs, sizeBytes, flow);
       if (leavesUs !== LOST && this.wire.link !== undefined) leavesUs = this.wire.link.enterGroup(leavesUs, sizeBytes);
       if (leavesUs === LOST) return LOST;
+      if (this.wire.zones !== undefined) leavesUs = this.wire.zones.enterGroup(leavesUs, sizeBytes);
     }
     this.notifyTap();
     return this.addLatency(leavesUs);
@@ -164,6 +179,7 @@ export class Path {
     if (!this.idle) {
       leavesUs = this.from.egress.enterLater(leavesUs, sizeBytes);
       if (this.wire.link !== undefined) leavesUs = this.wire.link.enterLater(leavesUs, sizeBytes);
+      if (this.wire.zones !== undefined) leavesUs = this.wire.zones.enterLater(leavesUs, sizeBytes);
     }
     this.notifyTap();
     return this.addLatency(leavesUs);
@@ -186,7 +202,7 @@ export class Path {
     if (originalLeavesUs === LOST) return LOST;
     const arrivalUs = this.arrivalAfterEgressUs(originalLeavesUs, payloadBytes, flow);
     if (this.wire.link !== undefined && this.copyUs === LOST && this.wire.link.copyUs !== LOST) {
-      this.copyUs = this.addLatency(this.wire.link.copyUs);
+      this.copyUs = this.arrivalAfterLinkUs(this.wire.link.copyUs, payloadBytes);
     }
     return arrivalUs;
   }
@@ -202,6 +218,11 @@ export class Path {
 
   private arrivalAfterEgressUs(timeUs: number, payloadBytes: number, flow?: Flow): number {
     const leavesUs = this.wire.link === undefined ? timeUs : this.wire.link.enter(timeUs, payloadBytes);
+    return leavesUs === LOST ? LOST : this.arrivalAfterLinkUs(leavesUs, payloadBytes, flow);
+  }
+
+  private arrivalAfterLinkUs(timeUs: number, payloadBytes: number, flow?: Flow): number {
+    const leavesUs = this.wire.zones === undefined ? timeUs : this.wire.zones.enter(timeUs, payloadBytes);
     if (leavesUs === LOST) return LOST;
     if (flow === undefined || this.drawBaseUs === undefined || leavesUs < flow.pathEnteredUs)
       return this.addLatency(leavesUs);
