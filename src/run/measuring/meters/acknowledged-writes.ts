@@ -14,8 +14,8 @@ const MIN_KEYS_TO_PRUNE = 16_384;
 /**
  * Remembers the last acknowledged write of each key, and finds those that the members have lost at the end.
  *
- * A write is lost if a member that has reached its revision does not know it, or if a majority runs, has applied its
- * logs and has not reached it. Source: State Machine Safety and Leader Completeness, Raft paper §5.4.
+ * A write is lost if a member that has reached its revision does not know it, or if a majority runs, and no
+ * member's log can reach it. Source: State Machine Safety and Leader Completeness, Raft paper §5.4.
  */
 export class AcknowledgedWrites {
   count = 0;
@@ -65,9 +65,12 @@ export class AcknowledgedWrites {
   lost(): Acknowledged[] {
     const members = this.members();
     const stores = members.flatMap(({ store }) => store ?? []);
-    // A member that has just restarted may still have the write in its log.
-    const hasAppliedAll = members.every(({ up, appliedIndex, lastEntry }) => !up || appliedIndex >= lastEntry.index);
-    const isConclusive = stores.length * 2 > members.length && hasAppliedAll;
+    // A member that has just restarted may still have the write in its log. Each entry adds at most one revision.
+    const reachable = members.map(({ up, store, appliedIndex, lastEntry }) =>
+      up && store ? store.revision + lastEntry.index - appliedIndex : 0,
+    );
+    const reachableRevision = Math.max(...reachable);
+    const majorityIsUp = stores.length * 2 > members.length;
     const lost: Acknowledged[] = [];
     for (const [key, revision] of this.revisionByKey) {
       let reached = false;
@@ -77,7 +80,7 @@ export class AcknowledgedWrites {
         reached = true;
         if (!knows(store, key, revision)) forgotten = true;
       }
-      if (forgotten || (!reached && isConclusive)) lost.push({ key, revision });
+      if (forgotten || (!reached && majorityIsUp && revision > reachableRevision)) lost.push({ key, revision });
     }
     return lost.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
