@@ -72,8 +72,9 @@ const PREEMPTED = 'the run ended as soon as the workload was done (set stop.when
 /** `faults[0] (defragment at 5 s) never finished (if that is intended, assert operations_unfinished = 1)` */
 export function unfinishedText(metrics: RunResult['metrics']): string {
   const labels = unfinishedIn(metrics);
-  if (isPreempted(metrics)) return `${listed(labels)} never finished; ${PREEMPTED}`;
-  return `${listed(labels)} never finished (if that is intended, assert ${OPERATIONS_UNFINISHED} = ${labels.length})`;
+  const assertion = `assert ${OPERATIONS_UNFINISHED} = ${labels.length}`;
+  if (isPreempted(metrics)) return `${listed(labels)} never finished; ${PREEMPTED}; if it cannot finish, ${assertion}`;
+  return `${listed(labels)} never finished (if that is intended, ${assertion})`;
 }
 
 /** Whether the end of the workload has cut off a fault or a part of the load. A higher `stop.after` alone does not help then. */
@@ -83,7 +84,11 @@ export function isPreempted(metrics: RunResult['metrics']): boolean {
 
 /** Whether an operation failed because its connection was lost, and not because etcd refused it. */
 export function isBrokenOff(error: string | undefined): boolean {
-  return error === CLIENT_ERRORS.transportClosing.text;
+  // On real servers, grpc-js has its own words for a lost connection.
+  return (
+    error === CLIENT_ERRORS.transportClosing.text ||
+    /^Connection dropped|ECONNRESET|^Ping (?:failed|timeout)/.test(error ?? '')
+  );
 }
 
 /** One injection of a repeated operation. */

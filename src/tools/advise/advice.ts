@@ -23,7 +23,7 @@ export type Goal = (typeof GOALS)[number];
 /** A possible change and its effect, measured with seeds that played no part in choosing the change. */
 export interface Change {
   readonly kind: 'timeouts' | 'leader' | 'endpoints' | 'balancer';
-  /** The new value: a member, members with commas between them, a balancer, a number of members, or both timeouts. */
+  /** The new value: a member, members with commas between them, a balancer, or both timeouts. */
   readonly to: string;
   /** The new timeouts, if `kind` is `timeouts`. */
   readonly timeouts?: Timeouts;

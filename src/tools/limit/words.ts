@@ -24,6 +24,8 @@ const QUANTITIES: Readonly<Record<string, string>> = {
   'network.clients.egress.delay': 'client one-way delay',
   'network.members.egress.delay': 'one-way delay',
   'network.zones.rtt': 'zone RTT',
+  'network.zones.jitter': 'jitter between zones',
+  'network.zones.loss': 'packet loss between zones',
   'workload.jobs': 'job creation rate',
   'workload.pods': 'pod creation rate',
   'workload.rate': 'request rate',
@@ -61,9 +63,11 @@ export function pointText({ text }: Point): string {
 }
 
 /** `API call latency (p99)`, `time without writes (leader crash)`. */
-export function metricText({ assertion }: AssertionReading): string {
+export function metricText({ assertion, lacksZone }: AssertionReading): string {
   const drill = drills.find(({ name }) => name === drillNameOf(assertion));
-  return drill ? metricPhrase(parseMetric(assertion.metric).quantity, [drill.title]) : metricPhrase(assertion.metric);
+  return drill
+    ? metricPhrase(parseMetric(assertion.metric).quantity, [lacksZone ? 'machine outage' : drill.title])
+    : metricPhrase(assertion.metric);
 }
 
 /** `< 1 s` */
