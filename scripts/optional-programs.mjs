@@ -34,6 +34,7 @@ export const OPTIONAL_PROGRAMS = {
   curl: { commands: ['curl'], debian: ['curl'] },
   etcd: { commands: ['etcd'], debian: ['etcd-server'] },
   etcdctl: { commands: ['etcdctl'], debian: ['etcd-client'] },
+  firefox: { commands: ['firefox-esr'], debian: ['firefox-esr'] },
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
   go: {
     commands: ['go', 'gofmt'],

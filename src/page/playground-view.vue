@@ -16,6 +16,7 @@ import { place } from './navigation/place.js';
 import QuestionList from './navigation/question-list.vue';
 import BackToReport from './report/back-to-report.vue';
 import { content } from './report/content.js';
+import MetricsTable from './report/metrics-table.vue';
 import { openedCounterexample, openedFailures } from './report/opened.js';
 import RecordedLine from './report/recorded-line.vue';
 import ViolationLine from './report/violation-line.vue';
@@ -70,10 +71,13 @@ async function reveal(): Promise<void> {
     <div>
       <template v-if="!showsSweep">
         <p v-for="line in openedFailures" :key="line" class="question failed-assertion">{{ line }}</p>
-        <p v-if="replication > 0" class="sweep">This is replication {{ replication }}. Edits keep its random numbers.</p>
+        <p v-if="content && !content.isOneRun" class="sweep">
+          This is a single run, replication {{ replication }}. A mean in the report may differ from it. Edits keep its random numbers.
+        </p>
+        <p v-else-if="replication > 0" class="sweep">This is replication {{ replication }}. Edits keep its random numbers.</p>
       </template>
       <p v-if="question" class="question">{{ question }}</p>
-      <p v-if="question && sweepName && !showsSweep" class="sweep">
+      <p v-if="sweepName && !showsSweep" class="sweep">
         This is one run. <button type="button" class="plain" @click="toggleSweep">Vary a number</button>, or compare all of
         its settings with <code>etcdsim sweep {{ sweepName }}</code>.
       </p>
@@ -92,6 +96,7 @@ async function reveal(): Promise<void> {
         <ClusterCard />
         <ChartsCard />
       </div>
+      <MetricsTable v-if="content?.isOneRun && !openedCounterexample" />
     </template>
     <LeaderChangeDialog />
   </template>

@@ -5,9 +5,9 @@
 import { computed, ref, shallowRef, watch } from 'vue';
 import { keyMetricsOf } from '../explain/verdict/key-metrics.js';
 import { verdictOf } from '../explain/verdict/verdict.js';
-import { routesOf } from '../explain/why/routes.js';
 import { storyOf } from '../explain/why/story.js';
 import type { Recording } from '../run/recording/recording.js';
+import { runTimeText } from '../search/narrative.js';
 import { sentences } from '../words/list.js';
 import { session, validScenario } from './session.js';
 import { Ways } from './stage/ways.js';
@@ -20,11 +20,13 @@ const recording = computed(() => session.run.value?.recording);
 /** Looks up the messages, requests and responses that are in flight at a given time. */
 export const ways = computed(() => recording.value && new Ways(recording.value));
 
+/** A time of the run. The steps of a counterexample may be only a millisecond apart. */
+export function timeText(sec: number): string {
+  return session.run.value?.schedule === undefined ? `${sec.toFixed(2)} s` : runTimeText(sec * 1e6);
+}
+
 /** What happened, in plain words and in order. */
 export const runStory = computed(() => (recording.value === undefined ? [] : storyOf(recording.value)));
-
-/** The routes that requests took: through the leader, or through a follower. */
-export const runRoutes = computed(() => (recording.value === undefined ? [] : routesOf(recording.value)));
 
 /** The verdict on the run by itself, whatever was asked. */
 export const plainVerdict = computed(() => {

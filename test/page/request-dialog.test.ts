@@ -35,13 +35,6 @@ describe("a request's dialog", { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('calls a status request what its tooltip calls it', async () => {
-    const { page } = await open(browser, { reducedMotion: 'reduce' });
-    const tooltip = await pointAtLowestDot(page, latencyCharts(page));
-    expect(tooltip).toMatch(/^a status request/);
-    expect(await titleAfterClick(page)).toBe(titleFor(tooltip));
-  });
-
   test('closes when the user goes to another page', async () => {
     const { page } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
     await pointAtLowestDot(page, latencyCharts(page));

@@ -1,10 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { storyOf } from '../../src/explain/why/story.js';
 import { addressOf, embedCode, parseEmbed } from '../../src/page/embed/embed.js';
-import { topicsOf } from '../../src/page/navigation/topics.js';
 import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
 import { reachOf, webAddress } from '../../src/page/share/reach.js';
-import { SHIPPED } from '../explain/sentence/shipped.js';
 import { recorded } from './recorded.js';
 
 test.each([
@@ -80,13 +78,4 @@ stop: { after: 9s }
   test('covers a short period in the middle if there are no faults', () => {
     expect(secondsOf('[]')).toEqual({ kinds: [], fromSec: expect.closeTo(4.5, 0), toSec: expect.closeTo(4.7, 0) });
   });
-});
-
-test('questions are grouped by topic, with failures first and no duplicates', () => {
-  const mine = 'description: >\n  What if? Then this.\n';
-  const topics = topicsOf(new Map([['a-new-one', mine], ...SHIPPED]));
-  expect(topics[0]!.questions[0]!.name).toBe('leader-crash');
-  expect(topics.at(-1)!.questions[0]).toEqual({ name: 'a-new-one', text: 'What if?' });
-  const texts = topics.flatMap(({ questions }) => questions.map(({ text }) => text));
-  expect(new Set(texts).size).toBe(texts.length);
 });

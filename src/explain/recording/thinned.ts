@@ -5,7 +5,8 @@
  * step function of time). Its `moments` are notable events, such as elections and faults.
  */
 
-import type { MemberStates, Recording, RequestColumn, Steps } from '../../run/recording/recording.js';
+import { slowestRequest } from '../../run/recording/counted.js';
+import type { MemberStates, Recording, Steps } from '../../run/recording/recording.js';
 import type { Columns } from '../../run/recording/table.js';
 
 /** With a factor of 1, messages are kept for this long before and after each moment. */
@@ -22,7 +23,7 @@ const DOWNSAMPLED_FIELDS = ['stored', 'committed', 'applied', 'cpu'] as const;
  */
 export function thinnedRecording(recording: Recording, factor: number): Recording {
   const { startUs, endUs, states, requests, messages, moments, disks } = recording;
-  const slowest = slowestRequestRow(requests.columns);
+  const slowest = slowestRequest(recording) ?? -1;
   const { issuedUs, endedUs, error } = requests.columns;
   const aroundUs = AROUND_US / factor;
   const spans: Span[] = moments.map(({ atUs }) => [atUs - aroundUs, atUs + aroundUs]);
@@ -73,18 +74,6 @@ function inSpans(spans: readonly Span[]): (atUs: number) => boolean {
     else joined.push([fromUs, toUs]);
   }
   return (atUs) => joined.some(([fromUs, toUs]) => fromUs <= atUs && atUs <= toUs);
-}
-
-function slowestRequestRow({ issuedUs, endedUs }: Columns<RequestColumn>): number {
-  let slowest = -1;
-  let longestUs = 0;
-  for (let row = 0; row < issuedUs.length; row++) {
-    const tookUs = endedUs[row]! - issuedUs[row]!;
-    if (!(tookUs > longestUs)) continue;
-    slowest = row;
-    longestUs = tookUs;
-  }
-  return slowest;
 }
 
 /** Drops the steps that follow the previous kept step by less than `minGapUs`. The final step is always kept. */

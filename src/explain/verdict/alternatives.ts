@@ -1,15 +1,15 @@
 /*
  * The line below the playground's verdict (its summary of a run) that offers one change:
- * "With pick leader, it is up after 60 s." The playground runs each *alternative* beside the scenario, in pairs
+ * "With pick leader, start-up time averages 60.1 s, not 81.6 s." The playground runs each *alternative* beside the scenario, in pairs
  * with the same random numbers, and shows the one that makes the largest difference.
  */
 
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import { countWord } from '../../words/number.js';
+import { metricPhrase } from '../report/metric-words.js';
 import type { Edit } from '../sentence/edit.js';
 import type { VerdictMetric } from './answer.js';
-import { meansClause, type PairedResult, pairsText, sameClause, valueClause } from './paired-result.js';
+import { intervalText, meanTexts, type PairedResult } from './paired-result.js';
 
 /** The same scenario with one thing changed. */
 export interface Alternative {
@@ -50,19 +50,14 @@ export interface AlternativeComparison extends PairedResult {
 
 /** The most informative comparison: the largest significant difference, or else the first. */
 export function mostInformative(comparisons: readonly AlternativeComparison[]): AlternativeComparison | undefined {
-  const gapOf = ({ mean, referenceMean }: PairedResult): number => Math.abs(mean - referenceMean);
-  const different = comparisons.filter(({ conclusion }) => conclusion === 'different');
+  const gapOf = ({ paired }: PairedResult): number => Math.abs(paired.difference);
+  const different = comparisons.filter(({ outcome }) => outcome.kind === 'different');
   return different.sort((a, b) => gapOf(b) - gapOf(a))[0] ?? comparisons[0];
 }
 
-/** The rest of the sentence, after the phrase: `, it is up after 60 s.` */
-export function comparisonText(result: PairedResult, figure: VerdictMetric): string {
-  const { conclusion, value } = result;
-  if (conclusion === 'undecided') return `, ${pairsText(result)} do not decide the result.`;
-  if (conclusion === 'same') return `, ${sameClause(figure)}.`;
-  if (!result.isFirstTypical) return `, ${meansClause(result, figure)}, on average in ${pairsText(result)}.`;
-
-  // This is the value that the page shows if the user applies the alternative.
-  if (figure.unit !== 'count') return `, ${valueClause(value, figure)}.`;
-  return value <= 1 ? `, ${value === 0 ? 'none' : 'one'} fails.` : `, ${countWord(value)} fail.`;
+/** The rest of the sentence, after the phrase: `, start-up time averages 60.1 s, not 81.6 s (-21.5 ± 7.3 s, 20 pairs).` */
+export function comparisonText(result: PairedResult): string {
+  const [own, reference] = meanTexts(result);
+  const means = result.outcome.kind === 'identical' ? own : `${own}, not ${reference}`;
+  return `, ${metricPhrase(result.paired.metric)} averages ${means} (${intervalText(result)}).`;
 }

@@ -1,19 +1,19 @@
 /*
  * The playground's headline when a run is compared with a pinned one: "30 ms more one-way delay costs 53 s at the start." That is one
- * pair of runs, so it says what was observed. `significanceText` adds the test when the playground has made more pairs.
+ * pair of runs, so it says what was observed. paired-result.ts has the result of several pairs.
  */
 
-import { compareValues } from '../../analysis/judging/comparison.js';
 import { isCutShort } from '../../analysis/judging/cut-short.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
+import { declarationOf, GOALS } from '../../run/measuring/metrics.js';
+import { countedIn } from '../../run/recording/counted.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
-import { counted, countText, countWord } from '../../words/number.js';
-import { resultText } from '../sweep/comparison-words.js';
+import { countText, countWord } from '../../words/number.js';
+import { metricPhrase, metricTitle } from '../report/metric-words.js';
 import type { Verdict, VerdictMetric } from './answer.js';
 import { metricText } from './key-metrics.js';
-import { spreadText } from './range.js';
 import { type JudgedRun, verdictOf } from './verdict.js';
 
 /** Smaller differences are not worth a sentence. */
@@ -44,16 +44,25 @@ export function differenceVerdict(
   subject = 'The change',
 ): DifferenceVerdict | undefined {
   const verdict = verdictOf(run);
-  const { figure: headline } = verdict;
-  if (headline === undefined || INCOMPARABLE.includes(headline.metric)) return undefined;
-  const [now, before] = [run, other].map(({ result }) => exactValue(result.metrics[headline.metric]));
-  if (now === undefined || before === undefined) return undefined;
+  if (INCOMPARABLE.includes(verdict.figure?.metric ?? '')) return undefined;
+  const valuesOf = ({ metric }: VerdictMetric) => [run, other].map(({ result }) => exactValue(result.metrics[metric]));
+  // A verdict may be about something that has no metric, such as slow requests.
+  const candidates = verdict.figure === undefined ? generalMetrics(run) : [verdict.figure];
+  const headline = candidates.find((each) => !valuesOf(each).includes(undefined));
+  if (headline === undefined) return undefined;
+  const [now, before] = valuesOf(headline) as [number, number];
   if (isCutShort([run.result.metrics[headline.metric]], [other.result.metrics[headline.metric]])) {
     return { ...CUT_SHORT, figure: undefined, difference: now - before };
   }
   const isSame = Math.abs(now - before) <= MIN_CHANGE_RATIO * Math.max(Math.abs(before), 1e-9);
+  // That says nothing about what the verdict is about.
+  if (isSame && headline !== verdict.figure) return undefined;
   const was = metricText(other.result, headline.metric)!;
-  const instead = `${verdict.answer.slice(0, -1)}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
+  const own =
+    headline === verdict.figure
+      ? verdict.answer.slice(0, -1)
+      : `${metricTitle(headline.metric)}: ${metricText(run.result, headline.metric)}`;
+  const instead = `${own}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
   return {
     answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, headline, subject),
     reason: `${instead}${writeLatencyText(run, other, headline)}`,
@@ -62,20 +71,29 @@ export function differenceVerdict(
   };
 }
 
+/** The duration of the workload's goal, such as a rollout, or else the mean latency. */
+function generalMetrics({ summary }: JudgedRun): readonly VerdictMetric[] {
+  return [...GOALS, summary.isApi ? 'api_latency_mean' : 'wait_mean'].map((metric) => ({ metric, unit: 'time' }));
+}
+
 export function differenceText(difference: number, { metric, unit }: VerdictMetric, subject: string): string {
   const isMore = difference > 0;
   const size = Math.abs(difference);
   const more = isMore ? 'more' : 'fewer';
   if (unit === 'count') {
     const noun = metric === 'api_calls_failed' ? 'API call' : 'request';
-    return size === 1 ? `One ${more} ${noun} fails.` : `${capital(countWord(size))} ${more} ${noun}s fail.`;
+    if (size === 1) return `One ${more} ${noun} fails.`;
+    // A mean need not be a whole number.
+    const count = Number.isInteger(size) ? capital(countWord(size)) : countText(Number(size.toPrecision(3)));
+    return `${count} ${more} ${noun}s fail.`;
   }
   if (unit === 'rate') return `${countText(Number(size.toPrecision(2)))} ${more} responses per second.`;
   const verb = isMore ? 'costs' : 'saves';
-  // `total`, the start-up time, is in seconds; the other times are in milliseconds.
-  if (metric === 'total') return `${subject} ${verb} ${durationText(size * 1e6)} at start-up.`;
-  const per = metric === 'put_latency_mean' ? ' per write' : parseMetric(metric).statistic ? ' per request' : '';
-  return `${subject} ${verb} ${durationText(size * 1000)}${per}.`;
+  const time = durationText(size * (declarationOf(metric)?.unit === 's' ? 1e6 : 1000));
+  if (metric === 'total') return `${subject} ${verb} ${time} at start-up.`;
+  if (metric === 'put_latency_mean') return `${subject} ${verb} ${time} per write.`;
+  const isPerRequest = parseMetric(metric).statistic === 'mean';
+  return `${subject} ${verb} ${time} ${isPerRequest ? 'per request' : `of ${metricPhrase(metric)}`}.`;
 }
 
 /** For a start-up, a sentence that compares the mean write latency of the two runs. */
@@ -90,29 +108,12 @@ function writeLatencyText(run: JudgedRun, other: JudgedRun, { metric }: VerdictM
 function meanWriteUs({ recording }: JudgedRun): number | undefined {
   const { columns, kinds } = recording.requests;
   const { issuedUs, endedUs, error, kind } = columns;
+  const isCounted = countedIn(recording);
   let [sum, count] = [0, 0];
   for (let row = 0; row < kind.length; row++) {
-    if (error[row] !== -1 || !['txn', 'put'].includes(kinds[kind[row]!]!)) continue;
+    if (error[row] !== -1 || !isCounted(row) || !['txn', 'put'].includes(kinds[kind[row]!]!)) continue;
     sum += endedUs[row]! - issuedUs[row]!;
     count++;
   }
   return count === 0 ? undefined : sum / count;
-}
-
-/**
- * What further pairs of runs show of a difference: `significant: 52 to 54 s in five pairs of runs`.
- *
- * @param values of replications with the change, at least two
- * @param others without it, each with the same random numbers; as many
- */
-export function significanceText(
-  values: readonly number[],
-  others: readonly number[],
-  headline: VerdictMetric,
-): string {
-  const { outcome } = compareValues(headline.metric, values, others);
-  const pairs = `in ${counted(values.length, 'pair')} of runs`;
-  if (outcome.kind !== 'different') return `${resultText(outcome)} ${pairs}`;
-  const sizes = values.map((value, i) => Math.abs(value - others[i]!));
-  return `significant: ${spreadText(sizes, headline) ?? 'the same difference'} ${pairs}`;
 }

@@ -1,22 +1,23 @@
 /*
- * What the playground may say about two scenarios after it has run both several times: that they differ, that they are about the same,
- * or that the runs do not decide. A *pair* is one run of each scenario with the same random numbers. The first pair is the one that
- * the page shows.
+ * What the playground says about two scenarios after it has run both several times. A *pair* is one run of each scenario with the same
+ * random numbers. The mean difference, its confidence interval and the outcome are those of `etcdsim sweep`.
  *
- * A difference that is not significant does not show that the scenarios are the same. They are only called the same if the whole
- * confidence interval of the difference is close to 0.
+ * A difference that is not significant does not show that the scenarios are the same. So the pairs leave a comparison *undecided*, unless
+ * the whole interval is close to 0.
  *
- * Example: with a mean of 100 s, a difference of -1 ± 1.5 s is `same`, -20 ± 5 s is `different`, and -20 ± 25 s is `undecided`.
+ * Example: with a mean of 100 s, differences of -20 ± 5 s and of -1 ± 1.5 s are decided, and one of -20 ± 25 s is not.
  */
 
-import { compareValues } from '../../analysis/judging/comparison.js';
+import { compareValues, type Outcome } from '../../analysis/judging/comparison.js';
+import { significantDigitsText } from '../../report/numbers.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
 import type { PairedComparison } from '../../run/result.js';
-import { durationText } from '../../words/duration.js';
-import { counted, countText } from '../../words/number.js';
+import { countedInDigits } from '../../words/number.js';
+import { differenceField, resultText } from '../sweep/comparison-words.js';
 import type { VerdictMetric } from './answer.js';
 
-/** A difference up to this share of the reference's mean counts as none. */
-export const SAME_RATIO = 0.03;
+/** An interval within this share of the reference's mean needs no more runs. */
+const NARROW_RATIO = 0.03;
 
 /**
  * How many runs a conclusion about a scenario with faults needs. The outcome of a fault depends on chance, such as which member wins
@@ -25,14 +26,9 @@ export const SAME_RATIO = 0.03;
 export const RUNS_WITH_FAULTS = 20;
 
 export interface PairedResult {
-  readonly conclusion: 'different' | 'same' | 'undecided';
-  readonly pairs: number;
-  /** The changed scenario's value in the first pair. */
-  readonly value: number;
-  readonly mean: number;
-  readonly referenceMean: number;
-  /** Whether the first pair can stand for all: it shows a difference, and every other pair differs in the same direction. */
-  readonly isFirstTypical: boolean;
+  readonly outcome: Outcome;
+  /** `mean` is that of the changed scenario, and `baselineMean` that of the reference. */
+  readonly paired: PairedComparison;
 }
 
 /** One value for each pair, and at least two pairs. */
@@ -44,51 +40,40 @@ export interface PairedValues {
 
 export function pairedResultOf({ values, reference }: PairedValues, { metric }: VerdictMetric): PairedResult {
   const { outcome, paired } = compareValues(metric, values, reference);
-  let conclusion: PairedResult['conclusion'] = outcome.kind === 'different' ? 'different' : 'undecided';
-  if (isAboutSame(paired!)) conclusion = 'same';
-
-  const differences = values.map((value, i) => value - reference[i]!);
-  const first = differences[0]!;
-  const isFirstTypical =
-    Math.abs(first) > SAME_RATIO * Math.abs(reference[0]!) && differences.every((each) => each * first > 0);
-  return {
-    conclusion,
-    pairs: values.length,
-    value: values[0]!,
-    mean: paired!.mean,
-    referenceMean: paired!.baselineMean,
-    isFirstTypical,
-  };
+  return { outcome, paired: paired! };
 }
 
-/** Whether the whole confidence interval of a difference is close to 0. */
-export function isAboutSame({ ciLow, ciHigh, baselineMean }: PairedComparison): boolean {
-  return Math.max(-ciLow, ciHigh) <= SAME_RATIO * Math.abs(baselineMean);
+/** Whether more runs are worth offering: the difference is not significant, but may be well above 0. */
+export function needsMoreRuns({
+  outcome,
+  paired,
+}: {
+  outcome: Outcome;
+  paired: PairedComparison | undefined;
+}): boolean {
+  if (outcome.kind !== 'no-significant-difference') return false;
+  return Math.max(-paired!.ciLow, paired!.ciHigh) > NARROW_RATIO * Math.abs(paired!.baselineMean);
 }
 
-/** `twenty pairs of runs` */
-export const pairsText = ({ pairs }: PairedResult): string => `${counted(pairs, 'pair')} of runs`;
-
-/** The clause for the conclusion `same`. */
-export function sameClause({ unit }: VerdictMetric): string {
-  return { time: 'it takes about as long', count: 'about as many fail', rate: 'there are about as many' }[unit];
+/** `-21.5 ± 7.3 s, 20 pairs`. It also says so if the difference is not significant. */
+export function intervalText({ outcome, paired }: PairedResult): string {
+  const pairs = countedInDigits(paired.n, 'pair');
+  if (outcome.kind === 'identical') return `identical in ${pairs}`;
+  const doubt = outcome.kind === 'different' ? '' : `, ${resultText(outcome)}`;
+  return `${differenceField(paired)}${unitSuffix(paired)}, ${pairs}${doubt}`;
 }
 
-/** Both means, as a clause: `it takes 95 ms instead of 115 ms`. */
-export function meansClause({ mean, referenceMean }: PairedResult, figure: VerdictMetric): string {
-  return `${valueClause(mean, figure)} instead of ${amountText(referenceMean, figure)}`;
+/** The two means, with enough digits to tell them apart: `['1.382 s', '1.379 s']`. */
+export function meanTexts({ paired }: PairedResult): readonly [own: string, reference: string] {
+  const { mean, baselineMean } = paired;
+  const areApart = (digits: number): boolean => mean.toPrecision(digits) !== baselineMean.toPrecision(digits);
+  const digits = [3, 4, 5, 6].find(areApart) ?? 3;
+  const textOf = (value: number): string => significantDigitsText(value, digits) + unitSuffix(paired);
+  return [textOf(mean), textOf(baselineMean)];
 }
 
-/** `it is up after 60 s`, `2.5 fail` */
-export function valueClause(value: number, figure: VerdictMetric): string {
-  const amount = amountText(value, figure);
-  if (figure.unit === 'rate') return `there are ${amount} per second`;
-  if (figure.unit === 'count') return `${amount} ${value === 1 ? 'fails' : 'fail'}`;
-  return figure.metric === 'total' ? `it is up after ${amount}` : `it takes ${amount}`;
-}
-
-function amountText(value: number, { metric, unit }: VerdictMetric): string {
-  if (unit !== 'time') return countText(Number(value.toPrecision(3)));
-  // Start-ups are measured in seconds, everything else in milliseconds.
-  return durationText(value * (metric === 'total' ? 1e6 : 1000));
+function unitSuffix({ metric }: PairedComparison): string {
+  const { unit = 'count' } = declarationOf(metric) ?? {};
+  if (unit === '1/s') return '/s';
+  return ['count', 'ratio'].includes(unit) ? '' : ` ${unit}`;
 }

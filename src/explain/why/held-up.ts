@@ -11,15 +11,15 @@ import { disablesMember } from '../../model/faults/index.js';
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
 import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
-import type { Stage } from '../../run/recording/stages.js';
 import * as say from '../words/why-words.js';
 import { disabledVotersAt, votersAt } from './blocked-writes.js';
+import type { Wait } from './waits.js';
 
 /** Upper bound on a normal response time, µs. Events this close to the client's timeout are ignored. */
 const LATE_US = 1_000_000;
 
 /** A time in which a request waited, and the members that it waited for. */
-interface Wait {
+interface WaitingTime {
   readonly fromUs: number;
   readonly toUs: number;
   /** Indexes of members: first the one that took the request. */
@@ -69,12 +69,11 @@ function recentlyEndedFault({ moments }: Recording, name: string, atUs: number):
  *
  * @param took a sentence that says how long the stage took
  */
-export function whyLong(recording: Recording, row: number, stage: Stage, took: string): string {
-  const stageWait = waitOf(recording, row, stage);
-  // The client may have tried any member before.
-  const tried = stage.name === 'client' ? [...recording.members.keys()] : [];
-  const wait = { ...stageWait, involved: [...new Set([...stageWait.involved, ...tried])] };
-  const text = recordedText(recording, wait) ?? took;
+export function whyLong(recording: Recording, row: number, stage: Wait, took: string): string {
+  const wait = waitOf(recording, row, stage);
+  // These names already say what the request waited for, or that no member had it.
+  const isExplained = ['client', 'retry', 'unreceived', 'dead-leader', 'stopped'].includes(stage.name);
+  const text = (isExplained ? undefined : recordedText(recording, wait)) ?? took;
   const fault = faultAt(recording, wait);
   return fault === undefined ? text : say.waitedWhile(text, fault);
 }
@@ -82,16 +81,17 @@ export function whyLong(recording: Recording, row: number, stage: Stage, took: s
 function waitOf(
   { requests, states }: Recording,
   row: number,
-  { fromUs, toUs, member }: Pick<Stage, 'fromUs' | 'toUs' | 'member'>,
-): Wait {
-  const asked = requests.columns.member[row]!;
+  { fromUs, toUs, member }: Pick<Wait, 'fromUs' | 'toUs' | 'member'>,
+): WaitingTime {
+  const { sentUs, earlierMember, member: lastMember } = requests.columns;
+  const asked = toUs <= sentUs[row]! && earlierMember[row]! >= 0 ? earlierMember[row]! : lastMember[row]!;
   const leader = valueAt(states[asked]!.leader, fromUs, -1);
   const involved = [...new Set([asked, member ?? asked, leader === -1 ? asked : leader])];
   return { fromUs, toUs, involved, isRead: requests.kinds[requests.columns.kind[row]!] === 'read' };
 }
 
 /** The recorded explanation of a wait. Root causes are tried before possible consequences. */
-function recordedText(recording: Recording, wait: Wait): string | undefined {
+function recordedText(recording: Recording, wait: WaitingTime): string | undefined {
   for (const obstacle of [majorityText, diskText, lossText, latenessText, leaderlessText]) {
     const text = obstacle(recording, wait);
     if (text !== undefined) return text;
@@ -100,7 +100,7 @@ function recordedText(recording: Recording, wait: Wait): string | undefined {
 }
 
 /** Members may come back just before the client gives up, so the quorum is checked in the middle of the wait. */
-function majorityText(recording: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
+function majorityText(recording: Recording, { fromUs, toUs, involved }: WaitingTime): string | undefined {
   const atUs = (fromUs + toUs) / 2;
   const [missing, voters] = [disabledVotersAt(recording, atUs), votersAt(recording, atUs)];
   const name = recording.members[involved[0]!]!;
@@ -109,7 +109,7 @@ function majorityText(recording: Recording, { fromUs, toUs, involved }: Wait): s
 }
 
 /** A fault that acted on a member that the request waited for. It is named as a circumstance, not as the cause. */
-function faultAt({ members, moments }: Recording, { fromUs, toUs, involved }: Wait): FaultSpan | undefined {
+function faultAt({ members, moments }: Recording, { fromUs, toUs, involved }: WaitingTime): FaultSpan | undefined {
   const names = involved.map((index) => members[index]);
   const rank = ({ effect, member }: FaultSpan): number =>
     names.indexOf(member) - (disablesMember(effect) ? names.length : 0);
@@ -120,7 +120,7 @@ function faultAt({ members, moments }: Recording, { fromUs, toUs, involved }: Wa
 }
 
 /** Blames the disk if WAL writes took at least half of the wait, on an involved member or on at least half of all members. */
-function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
+function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: WaitingTime): string | undefined {
   const { askedUs, endedUs, isBackend, member: writers } = disks;
 
   // Sum each member's time in WAL writes during the wait. `untilUs` keeps overlapping writes from counting twice.
@@ -153,7 +153,7 @@ const MESSAGE_NOUNS: Readonly<Record<'read' | 'write', Readonly<Record<string, s
 };
 
 /** Rows of the messages sent during the wait between the involved members, or to or from the only involved member. */
-function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: Wait): readonly number[] {
+function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: WaitingTime): readonly number[] {
   const { sentUs, from, to } = messages.columns;
   const isInvolved = (row: number): boolean =>
     involved.length > 1
@@ -167,7 +167,7 @@ function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: Wait): 
 }
 
 /** Names the most frequent message that a fault dropped on a working connection. Messages to a dead member do not count. */
-function lossText(recording: Recording, wait: Wait): string | undefined {
+function lossText(recording: Recording, wait: WaitingTime): string | undefined {
   const { messages, members } = recording;
   const { droppedUs, from, type, reason } = messages.columns;
   const lost = messagesOf(recording, wait).flatMap((row) => {
@@ -184,7 +184,7 @@ function lossText(recording: Recording, wait: Wait): string | undefined {
 /** Delay above which a message counts as late, µs. */
 const LATE_MESSAGE_US = 200_000;
 
-function latenessText(recording: Recording, wait: Wait): string | undefined {
+function latenessText(recording: Recording, wait: WaitingTime): string | undefined {
   const { sentUs, arrivedUs, from, to } = recording.messages.columns;
   const tookUs = (row: number): number => arrivedUs[row]! - sentUs[row]! || 0;
   const [slowest] = [...messagesOf(recording, wait)].sort((a, b) => tookUs(b) - tookUs(a));
@@ -196,7 +196,7 @@ function latenessText(recording: Recording, wait: Wait): string | undefined {
 /** The fraction of a wait for which a member must have had no leader, for that to be the explanation. */
 const MIN_LEADERLESS_RATIO = 0.2;
 
-function leaderlessText({ states, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
+function leaderlessText({ states, members }: Recording, { fromUs, toUs, involved }: WaitingTime): string | undefined {
   const { atUs, values } = states[involved[0]!]!.leader;
   let leaderlessUs = 0;
   for (const [i, sinceUs] of atUs.entries()) {

@@ -1,22 +1,22 @@
 /*
  * Explains one request of a recorded run: a waterfall of its *stages* (such as forwarding or the WAL write), and why it was
  * slow or failed. It is compared with the median request of its *route*: the successful requests of the same kind that also
- * went through the leader, or also through a follower. `say` has the sentence templates.
+ * went through the leader, or also through a follower, in the same run without faults. `say` has the sentence templates.
  */
 
 import { sum } from 'd3-array';
 import { valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { type Stage, type StageName, stagesOf } from '../../run/recording/stages.js';
 import { sentences } from '../../words/list.js';
 import * as say from '../words/why-words.js';
 import { disabledVotersAt } from './blocked-writes.js';
 import { whyLong, whyUnanswered } from './held-up.js';
 import { nounOfRequest } from './request-noun.js';
-import { isThroughLeader, type Route } from './routes.js';
+import { isThroughLeader, type Route, type UsualRun } from './routes.js';
+import { type Wait, type WaitName, waitsOf } from './waits.js';
 
 /** One line of a waterfall. */
-interface StageRow extends Stage {
+interface StageRow extends Wait {
   readonly text: string;
   /** How long a normal request of the same kind spends on this, µs. */
   readonly usualUs: number;
@@ -45,16 +45,18 @@ const SLOW_FACTOR = 1.25;
 /**
  * Explains one row of the recording's request table. There, a step that never happened has the time NaN, and error -1 is
  * success.
+ *
+ * @param usual undefined if it is not known what is normal
  */
-export function requestStory(recording: Recording, routes: readonly Route[], row: number): RequestStory {
+export function requestStory(recording: Recording, row: number, usual: UsualRun | undefined): RequestStory {
   const { requests, members } = recording;
   const { columns, kinds } = requests;
   const kind = kinds[columns.kind[row]!]!;
   const throughLeader = isThroughLeader(recording, row);
-  const route = usualRoute(routes, { kind, isThroughLeader: throughLeader });
-  const stages = stagesOf(recording, row);
-  const typicalStages = route === undefined ? [] : stagesOf(recording, route.typicalRow);
-  const usualUsOf = (name: StageName): number => totalUs(typicalStages.filter((stage) => stage.name === name));
+  const route = usual && usualRoute(usual.routes, { kind, isThroughLeader: throughLeader });
+  const stages = waitsOf(recording, row);
+  const typicalStages = route === undefined ? [] : waitsOf(usual!.recording, route.typicalRow);
+  const usualUsOf = (name: WaitName): number => totalUs(typicalStages.filter((stage) => stage.name === name));
   const issuedUs = columns.issuedUs[row]!;
   const tookUs = totalUs(stages);
   const mostDelayed = [...stages].sort((a, b) => excessUs(b, usualUsOf) - excessUs(a, usualUsOf))[0]!;
@@ -64,7 +66,11 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
   const answeredText = (): string => {
     if (!isSlow) return say.isNormal(noun, route.isThroughLeader);
-    const stage = say.stageTook(stageText(mostDelayed, members), totalUs([mostDelayed]), usualUsOf(mostDelayed.name));
+    const stage = say.stageTook(
+      stageText(mostDelayed, members),
+      totalUs([mostDelayed]),
+      route && usualUsOf(mostDelayed.name),
+    );
     return whyLong(recording, row, mostDelayed, stage);
   };
   return {
@@ -79,7 +85,7 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
         ...stage,
         text: stageText(stage, members),
         usualUs: usualUsOf(stage.name),
-        isUnusual: isSlow && stage === mostDelayed,
+        isUnusual: route !== undefined && isSlow && stage === mostDelayed,
       })),
     issuedUs,
     tookUs,
@@ -87,15 +93,10 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   };
 }
 
-/** A route that is this much slower than the fastest is abnormal: a follower takes only 5/3 of the leader's time. */
-const ABNORMAL_ROUTE_FACTOR = 4;
-
-/** The route to compare with: the request's own, or the fastest of its kind if its own is missing or abnormally slow. */
+/** The route to compare with: the request's own, or else the other one of its kind. */
 function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThroughLeader'>): Route | undefined {
-  const known = routes.filter(({ kind }) => kind === way.kind).sort((a, b) => a.medianUs - b.medianUs);
-  const same = known.find(({ isThroughLeader }) => isThroughLeader === way.isThroughLeader);
-  const [best] = known;
-  return same !== undefined && same.medianUs > ABNORMAL_ROUTE_FACTOR * best!.medianUs ? best : (same ?? best);
+  const known = routes.filter(({ kind }) => kind === way.kind);
+  return known.find(({ isThroughLeader }) => isThroughLeader === way.isThroughLeader) ?? known[0];
 }
 
 /** Why a request failed or got no response; undefined if it is still in flight and no cause was recorded. */
@@ -134,20 +135,28 @@ function forwardedTo({ states, requests }: Recording, row: number): number | und
   return to === -1 || to === receiver ? undefined : to;
 }
 
-function excessUs(stage: Stage, usualUsOf: (name: StageName) => number): number {
+function excessUs(stage: Wait, usualUsOf: (name: WaitName) => number): number {
   return totalUs([stage]) - usualUsOf(stage.name);
 }
 
-function totalUs(stages: readonly Stage[]): number {
+function totalUs(stages: readonly Wait[]): number {
   return sum(stages, ({ fromUs, toUs }) => toUs - fromUs);
 }
 
 /** A stage as a noun phrase, which serves both as a label and as the subject of "... took 15 ms". */
-function stageText({ name, member }: Stage, members: readonly string[]): string {
+function stageText({ name, member }: Wait, members: readonly string[]): string {
   const who = member === undefined ? 'the client' : members[member]!;
   switch (name) {
     case 'client':
-      return 'picking a member that responds';
+      return 'waiting for a connection';
+    case 'retry':
+      return 'retrying';
+    case 'unreceived':
+      return `an attempt that never reached ${who}`;
+    case 'dead-leader':
+      return `waiting in vain for the leader ${who}`;
+    case 'stopped':
+      return `waiting while ${who} did not run`;
     case 'request':
       return `sending the request to ${who}`;
     case 'queue':
@@ -158,6 +167,7 @@ function stageText({ name, member }: Stage, members: readonly string[]): string 
       return `forwarding it to ${who}`;
     case 'election':
       return 'waiting for a new leader';
+    case 'held':
     case 'prepare':
       return `waiting at ${who}`;
     case 'copy':

@@ -5,6 +5,7 @@
  * step never happened.
  */
 
+import { countedIn } from '../../run/recording/counted.js';
 import { valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
 
@@ -17,6 +18,12 @@ export interface Route {
   /** The row in the middle: a normal call. */
   readonly typicalRow: number;
   readonly medianUs: number;
+}
+
+/** The run that shows what is normal, which has no faults. */
+export interface UsualRun {
+  readonly recording: Recording;
+  readonly routes: readonly Route[];
 }
 
 const LEADER = ROLES.indexOf('leader');
@@ -34,9 +41,10 @@ export function isThroughLeader({ requests, states }: Recording, row: number): b
 export function routesOf(recording: Recording): readonly Route[] {
   const { kinds, columns } = recording.requests;
   const { kind, issuedUs, endedUs, error } = columns;
+  const isCounted = countedIn(recording);
   const byRoute = new Map<number, number[]>();
   for (let row = 0; row < kind.length; row++) {
-    if (error[row] !== -1) continue;
+    if (error[row] !== -1 || !isCounted(row)) continue;
     // The key packs the kind's index and, in its lowest bit, whether the call went through the leader.
     const key = kind[row]! * 2 + (isThroughLeader(recording, row) ? 1 : 0);
     const rows = byRoute.get(key);
@@ -57,19 +65,4 @@ export function routesOf(recording: Recording): readonly Route[] {
       };
     })
     .sort((a, b) => b.rows.length - a.rows.length);
-}
-
-/** The row of the request that its client waited for longest; undefined if there is none. */
-export function slowestRequest({ requests }: Recording): number | undefined {
-  const { issuedUs, endedUs, kind } = requests.columns;
-  const statusKind = requests.kinds.indexOf('status');
-  let slowest: number | undefined;
-  let longestUs = 0;
-  for (let row = 0; row < issuedUs.length; row++) {
-    const tookUs = endedUs[row]! - issuedUs[row]!;
-    if (!(tookUs > longestUs) || kind[row] === statusKind) continue;
-    slowest = row;
-    longestUs = tookUs;
-  }
-  return slowest;
 }

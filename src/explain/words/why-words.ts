@@ -22,9 +22,13 @@ export function isNormal(noun: string, isThroughLeader: boolean): string {
   return `That is normal for a ${noun} through ${isThroughLeader ? 'the leader' : 'a follower'}.`;
 }
 
-/** @param stage `waiting at m1` */
-export function stageTook(stage: string, tookUs: number, usualUs: number): string {
+/**
+ * @param stage `waiting at m1`
+ * @param usualUs undefined if it is not known what is normal
+ */
+export function stageTook(stage: string, tookUs: number, usualUs: number | undefined): string {
   const took = `${capital(stage)} took ${durationText(tookUs)}`;
+  if (usualUs === undefined) return `${took}.`;
   return usualUs < 500 ? `${took}. Normally there is no such wait.` : `${took} instead of ${durationText(usualUs)}.`;
 }
 

@@ -19,7 +19,7 @@ const BOTTLENECK_RATIO = 0.7;
 /** How busy the members' CPUs were. */
 export const cpuChart = busyChart({
   name: 'cpu',
-  title: 'Processors',
+  title: () => 'Processors',
   unit: '% busy',
   resource: 'CPU',
   utilisationOf({ recording, settings }, widthSec) {
@@ -34,7 +34,7 @@ export const cpuChart = busyChart({
 /** How busy the members' disks were. */
 export const diskChart = busyChart({
   name: 'disk',
-  title: 'Disks',
+  title: () => 'Disks',
   unit: '% of the time writing',
   resource: 'disk',
   utilisationOf: ({ recording }, widthSec) => diskBusy(recording, widthSec),

@@ -6,7 +6,7 @@
 import { computed, ref } from 'vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { openRequest } from '../shown-run.js';
+import { openRequest, timeText } from '../shown-run.js';
 import type { Chart, ChartPoint, HoverTarget, Scene } from './chart.js';
 import { MARGIN } from './draw.js';
 
@@ -18,7 +18,7 @@ const isDragging = ref(false);
 /** The request under the pointer when it was pressed. The click's own position is rounded, and may be nearer to another dot. */
 let pressedRequest: number | undefined;
 const find = computed(() => props.chart.finder?.(props.scene));
-const label = computed(() => `${props.chart.title}. ${props.chart.summary(props.scene.run)}`);
+const label = computed(() => `${props.chart.title(props.scene.run)}. ${props.chart.summary(props.scene.run)}`);
 const left = computed(() => (Math.min(nowSec.value, props.scene.endSec) / props.scene.endSec) * props.scene.width);
 
 function pointerPosition(event: MouseEvent): ChartPoint {
@@ -79,7 +79,7 @@ function key(event: KeyboardEvent): void {
     aria-valuemin="0"
     :aria-valuemax="scene.endSec"
     :aria-valuenow="Number(nowSec.toFixed(3))"
-    :aria-valuetext="`${nowSec.toFixed(2)} s`"
+    :aria-valuetext="timeText(nowSec)"
     :style="{
       left: `${MARGIN.left}px`,
       top: `${MARGIN.top}px`,

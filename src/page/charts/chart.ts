@@ -5,7 +5,7 @@ import type { JudgedRun } from '../../explain/verdict/verdict.js';
 export interface Chart {
   /** For file names: `requests`. */
   readonly name: string;
-  readonly title: string;
+  title(run: JudgedRun): string;
   /** The unit of the numbers, beside the title. */
   readonly unit: string;
   /** What the members' colours mean, if their names are to stand beside the title: `by member`. */

@@ -70,14 +70,14 @@ function limitOf(chart: Chart): number {
   <section class="card charts">
     <section v-for="(chart, index) in shown" :key="chart.name">
       <h2>
-        {{ chart.title }}
+        {{ chart.title(run) }}
         <small>
           {{ chart.unit }}<template v-if="chart.byMember"
             ><span class="wide">, {{ chart.byMember }}</span
             >:<b v-for="(name, i) in run.recording.members" :key="name" :style="{ color: memberTextColor(i) }">{{ name }}</b>
           </template>
         </small>
-        <SaveMenu :subject="chart.title" :charts="[chart]" />
+        <SaveMenu :subject="chart.title(run)" :charts="[chart]" />
       </h2>
       <div v-if="index === 0 && captions.length > 0" class="panels captions">
         <p v-for="(caption, i) in captions" :key="i">

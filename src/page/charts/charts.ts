@@ -1,3 +1,4 @@
+import { apiErrorChart, apiLatencyChart } from './api-charts.js';
 import { cpuChart, diskChart } from './busy-chart.js';
 import type { Chart } from './chart.js';
 import { componentChart } from './component-chart.js';
@@ -9,6 +10,8 @@ import { requestChart } from './request-chart.js';
 
 /** All charts of a run, in the order in which they stand below each other. */
 export const charts: readonly Chart[] = [
+  apiLatencyChart,
+  apiErrorChart,
   requestChart,
   rateChart,
   errorChart,

@@ -16,7 +16,7 @@ const CHAR_WIDTH_PX = 6.4;
 /** One row per component, with a bar for each shift and each absence. */
 export const componentChart: Chart = {
   name: 'components',
-  title: 'Active controller manager and scheduler',
+  title: () => 'Active controller manager and scheduler',
   unit: '',
   byMember: undefined,
   height: 42,

@@ -4,6 +4,7 @@
  */
 
 import { sum } from 'd3-array';
+import { countedIn } from '../../run/recording/counted.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { countedInDigits } from '../../words/number.js';
 import type { Chart } from './chart.js';
@@ -13,7 +14,7 @@ import { barWidthSec, errorRates, totalRates } from './request-rates.js';
 /** Failed requests per second, by the moment at which their client gave up. */
 export const errorChart: Chart = {
   name: 'errors',
-  title: 'Failed requests per second',
+  title: ({ summary }) => `Failed requests${summary.isApi ? ' to etcd' : ''} per second`,
   unit: '',
   byMember: undefined,
   height: 48,
@@ -34,10 +35,9 @@ export const errorChart: Chart = {
   ],
 
   summary({ recording }) {
-    const { error } = recording.requests.columns;
-    const kinds = recording.requests.errors.map((text, kind) => {
-      const count = sum(error, (each) => Number(each === kind));
-      return `${count} with “${text}”`;
+    const kinds = recording.requests.errors.flatMap((text, kind) => {
+      const count = failureCount(recording, (error) => error === kind);
+      return count === 0 ? [] : `${count} with “${text}”`;
     });
     return `${countedInDigits(failureCount(recording), 'request')} failed: ${kinds.join(', ')}.`;
   },
@@ -57,6 +57,7 @@ export const errorChart: Chart = {
   },
 };
 
-function failureCount({ requests }: Recording): number {
-  return sum(requests.columns.error, (error) => Number(error >= 0));
+function failureCount(recording: Recording, isWanted = (error: number): boolean => error >= 0): number {
+  const isCounted = countedIn(recording);
+  return sum(recording.requests.columns.error, (error, row) => Number(isWanted(error) && isCounted(row)));
 }

@@ -8,7 +8,7 @@ import { leaderless, leaderships } from './leadership.js';
 /** Who led the cluster, with terms, and the times without a leader. */
 export const leaderChart: Chart = {
   name: 'leader',
-  title: 'Leader',
+  title: () => 'Leader',
   unit: '',
   byMember: undefined,
   height: 18,

@@ -8,7 +8,7 @@ const ROW_HEIGHT_PX = 17;
 /** When the workload reached each milestone, such as the apiserver becoming ready. Each milestone has its own row. */
 export const milestoneChart: Chart = {
   name: 'progress',
-  title: 'Milestones',
+  title: () => 'Milestones',
   unit: '',
   byMember: undefined,
   height: 7 * ROW_HEIGHT_PX,

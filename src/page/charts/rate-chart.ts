@@ -11,7 +11,7 @@ import { lengthSec } from './time.js';
 /** Requests per second by member, stacked: figure 6.2 of the thesis. */
 export const rateChart: Chart = {
   name: 'requests-per-second',
-  title: 'Requests per second',
+  title: ({ summary }) => (summary.isApi ? 'Requests to etcd per second' : 'Requests per second'),
   unit: '',
   byMember: undefined,
   height: 76,

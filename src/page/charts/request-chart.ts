@@ -5,12 +5,13 @@
 import { line, type Markish, type RenderFunction, text } from '@observablehq/plot';
 import { sum } from 'd3-array';
 import { nounOfRequest } from '../../explain/why/request-noun.js';
+import { countedIn, slowestRequest } from '../../run/recording/counted.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { RunResult } from '../../run/result.js';
 import { durationText, millisecondsText } from '../../words/duration.js';
 import { memberColor } from '../member-color.js';
 import type { Chart, Scene } from './chart.js';
-import { latenciesMs, latencyLines, latencyQuantile, visibleRequests } from './request-dots.js';
+import { latencyLines, latencyQuantile, visibleRequests } from './request-dots.js';
 import { secondsAt } from './time.js';
 
 /** From this many requests on, the chart also has lines for the median and p99. */
@@ -24,7 +25,7 @@ const HIT_RADIUS_PX = 14;
 
 export const requestChart: Chart = {
   name: 'requests',
-  title: 'Request latency',
+  title: ({ summary }) => (summary.isApi ? 'Latency of requests to etcd' : 'Request latency'),
   unit: 'ms',
   byMember: 'by member',
   height: 170,
@@ -127,10 +128,9 @@ function drawDots(recording: Recording, scene: Scene, isFaint: boolean): RenderF
 
 /** Says how slow the slowest request was if it is beyond the axis. */
 function maxLatencyLabel(recording: Recording, { endSec, limit }: Scene): Markish {
-  const latencies = latenciesMs(recording);
-  const slowest = latencies.reduce((max, ms, row) => (ms > (latencies[max] ?? 0) ? row : max), -1);
-  const ms = latencies[slowest] ?? 0;
-  if (ms <= limit) return null;
+  const slowest = slowestRequest(recording);
+  const ms = latencyQuantile(recording, 1);
+  if (slowest === undefined || ms <= limit) return null;
   const atSec = secondsAt(recording, recording.requests.columns.issuedUs[slowest]!);
   const isLate = atSec > endSec * 0.25;
   return text([`max ${millisecondsText(ms)}`], {
@@ -176,7 +176,7 @@ interface RequestTotals {
   readonly latenciesMs: readonly number[];
 }
 
-/** The totals that the run also has as metrics. These take precedence, and leave out status polls and the warm-up. */
+/** The totals that the run also has as metrics. These take precedence, and leave out the warm-up. */
 function measuredTotals({ metrics }: RunResult): Partial<RequestTotals> {
   const count = metrics['wait_count']?.value;
   if (count === undefined) return {};
@@ -185,9 +185,8 @@ function measuredTotals({ metrics }: RunResult): Partial<RequestTotals> {
 }
 
 function recordedTotals(recording: Recording): RequestTotals {
-  const { error, issuedUs } = recording.requests.columns;
-  // Requests before the start only prepare the workload, and are not in the chart.
-  const errors = error.filter((_, row) => issuedUs[row]! >= recording.startUs);
+  const isCounted = countedIn(recording);
+  const errors = recording.requests.columns.error.filter((_, row) => isCounted(row));
   const latenciesMs = [0.5, 0.99, 1].map((share) => latencyQuantile(recording, share));
   return { count: errors.length, failed: sum(errors, (each) => Number(each >= 0)), latenciesMs };
 }

@@ -3,6 +3,7 @@
  * A long recording keeps only a sample of the successful requests (`error` is -1); each then counts `eachStandsFor` times.
  */
 import { sum } from 'd3-array';
+import { countedIn } from '../../run/recording/counted.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { lengthSec, secondsAt } from './time.js';
 
@@ -71,7 +72,9 @@ function countPerSec(
 ): Rates {
   const bucketCount = Math.max(1, Math.ceil(lengthSec(recording) / widthSec));
   const perSec = Array.from({ length: series }, () => new Float64Array(bucketCount));
+  const isCounted = countedIn(recording);
   for (let row = 0; row < timesUs.length; row++) {
+    if (!isCounted(row)) continue;
     const bucket = Math.floor(secondsAt(recording, timesUs[row]!) / widthSec);
     const own = perSec[seriesOf(row)];
     if (own !== undefined && bucket >= 0) own[Math.min(bucket, bucketCount - 1)]! += (countOf?.(row) ?? 1) / widthSec;

@@ -129,7 +129,7 @@ function headingOf(chart: Chart, { recording }: JudgedRun): string {
   const names = recording.members.map(
     (name, i) => `<tspan dx="${i === 0 ? 8 : 5}" fill="${memberColor(i)}">${escapeXml(name)}</tspan>`,
   );
-  return `${escapeXml(chart.title)}${unit}${chart.name === 'leader' ? '' : names.join('')}`;
+  return `${escapeXml(chart.title(session.run.value!))}${unit}${chart.name === 'leader' ? '' : names.join('')}`;
 }
 
 /** Replaces the page's CSS variables, which other programs do not know, with the colours of the light theme. */

@@ -5,7 +5,7 @@
 import { applyPalette, GIFEncoder, quantize } from 'gifenc';
 import { nextTick } from 'vue';
 import { player } from '../player.js';
-import { runStory } from '../shown-run.js';
+import { runStory, timeText } from '../shown-run.js';
 import { speedText } from '../stage/pace.js';
 
 const FRAMES_PER_SEC = 20;
@@ -83,7 +83,7 @@ function frameSvg(stage: SVGSVGElement, { width, height, style }: FrameOptions):
     background.setAttribute(name, String(value));
   }
   const happening = runStory.value.findLast(({ atUs }) => atUs <= player.nowUs.value)?.text ?? '';
-  const time = captionText(`${player.nowSec.value.toFixed(2)} s`, 'x: 0; fill: var(--soft)');
+  const time = captionText(timeText(player.nowSec.value), 'x: 0; fill: var(--soft)');
   const event = captionText(happening, 'fill: var(--ink); font-weight: 600');
   event.setAttribute('x', '66');
   const speed = captionText(speedText(player.speed.value), 'fill: var(--soft); text-anchor: end');

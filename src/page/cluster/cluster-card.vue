@@ -6,6 +6,7 @@
 import { onBeforeUnmount, onMounted, ref } from 'vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
+import { timeText } from '../shown-run.js';
 import type { StageLook } from '../stage/layout.js';
 import { beginStory, canBeStory } from '../story/full-screen.js';
 import MomentsList from '../why/moments-list.vue';
@@ -39,7 +40,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
       <span class="views">
         <button type="button" :aria-pressed="view === 'cluster'" @click="view = 'cluster'">The cluster</button>
         <button type="button" :aria-pressed="view === 'messages'" @click="view = 'messages'">Its messages</button>
-        <span class="time">at {{ nowSec.toFixed(2) }} s</span>
+        <span class="time">at {{ timeText(nowSec) }}</span>
       </span>
       <span class="ways">
         <SpeedChoice />

@@ -9,6 +9,7 @@ import { ROLES } from '../../run/recording/recording.js';
 import YamlError from '../editor/yaml-error.vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
+import { timeText } from '../shown-run.js';
 import {
   addFault,
   faultsOn,
@@ -72,7 +73,7 @@ async function undo(fault: InjectedFault): Promise<void> {
 
 <template>
   <div ref="menu" popover class="menu" role="dialog" :aria-label="`change ${name}`" :style="position">
-    <p class="when">{{ name }} at {{ nowSec.toFixed(2) }} s</p>
+    <p class="when">{{ name }} at {{ timeText(nowSec) }}</p>
     <YamlError class="blocked" @show="menu!.hidePopover()">Fix it before you add or remove a fault.</YamlError>
     <button v-for="each in offered" :key="each.action" type="button" :disabled="hasErrors" @click="inject(each)">{{ each.text }}</button>
     <label>
@@ -84,7 +85,7 @@ async function undo(fault: InjectedFault): Promise<void> {
     <template v-if="activeFaults.length > 0">
       <hr>
       <button v-for="fault in activeFaults" :key="fault.number" type="button" :disabled="hasErrors" @click="undo(fault)">
-        Undo: {{ fault.text }} at {{ ((fault.atUs - session.run.value!.recording.startUs) / 1e6).toFixed(2) }} s
+        Undo: {{ fault.text }} at {{ timeText((fault.atUs - session.run.value!.recording.startUs) / 1e6) }}
       </button>
     </template>
   </div>

@@ -26,14 +26,17 @@ const props = defineProps<{
   /** The details that a lesson hides. */
   hides: readonly Hidden[];
   hidesLog?: boolean;
+  /** Whether each square of the log shows its entry's term, for which it is larger. */
+  showsLogTerms?: boolean;
   /** Whether a lesson highlights the log. */
   pointsAtLog?: boolean;
 }>();
 const emit = defineEmits<{ pick: [beside: DOMRect] }>();
 
-const SQUARE_PITCH_PX = 10;
 const MAX_LETTERS = 18;
 
+const squarePx = computed(() => (props.showsLogTerms ? 13 : 8));
+const pitchPx = computed(() => squarePx.value + 2);
 const centre = computed(() => props.layout.members[props.number]!);
 const side = computed(() => props.layout.sides[props.number]!);
 const isBeside = computed(() => side.value === 'left' || side.value === 'right');
@@ -63,23 +66,29 @@ const text = computed(() => {
   return {
     left: { x: x - radius - 11, y: y - 5, anchor: 'end' },
     right: { x: x + radius + 11, y: y - 5, anchor: 'start' },
-    above: { x, y: y - radius - (hasLog.value ? 21 : 7), anchor: 'middle' },
+    above: { x, y: y - radius - (hasLog.value ? squarePx.value + 13 : 7), anchor: 'middle' },
     below: { x, y: y + radius + 17, anchor: 'middle' },
   }[side.value];
 });
 const squares = computed(() => {
   if (!hasLog.value) return [];
-  const width = props.scene.log.length * SQUARE_PITCH_PX - 2;
+  const width = props.scene.log.length * pitchPx.value - 2;
   const left = text.value.x - { left: width, right: 0, above: width / 2, below: width / 2 }[side.value];
   const top = text.value.y + (isBeside.value ? 25 : 7);
-  return props.scene.log.map((entry, i) => ({ entry, x: left + i * SQUARE_PITCH_PX, y: top }));
+  const { log, logTerms } = props.scene;
+  return log.map((entry, i) => ({
+    entry,
+    term: props.showsLogTerms ? logTerms[i]! : 0,
+    x: left + i * pitchPx.value,
+    y: top,
+  }));
 });
 /** The label's lines, each with its CSS class and vertical offset. Small members are labelled only in unusual states. */
 const lines = computed(() => {
   const { role, detail, isStopped, trouble, busy } = props.words;
   const cssClass = isStopped ? 'trouble' : 'role';
   const note = { text: trouble || busy, cssClass: trouble ? 'trouble' : '' };
-  const logHeight = hasLog.value ? 15 : 0;
+  const logHeight = hasLog.value ? squarePx.value + 7 : 0;
   if (isBeside.value) {
     return [
       { text: role, cssClass, dy: 0 },
@@ -148,10 +157,15 @@ const clip = useId();
       >
         {{ line.text }}
       </text>
-      <rect v-if="pointsAtLog && squares.length > 0" class="pointer" :x="squares[0]!.x - 4" :y="squares[0]!.y - 3.5" :width="squares.length * SQUARE_PITCH_PX + 6" height="15" rx="5" />
-      <rect v-for="(square, i) in squares" :key="i" :x="square.x" :y="square.y" width="8" height="8" rx="2" :class="square.entry">
+      <rect v-if="pointsAtLog && squares.length > 0" class="pointer" :x="squares[0]!.x - 4" :y="squares[0]!.y - 3.5" :width="squares.length * pitchPx + 6" height="15" rx="5" />
+      <rect v-for="(square, i) in squares" :key="i" :x="square.x" :y="square.y" :width="squarePx" :height="squarePx" rx="2" :class="square.entry">
         <title>{{ LOG_WORDS[square.entry] }}</title>
       </rect>
+      <template v-for="({ entry, term, x, y }, i) in squares" :key="i">
+        <text v-if="term > 0" :x="x + squarePx / 2" :y="y + 10" text-anchor="middle" class="logTerm" :class="{ light: entry === 'committed' }">
+          {{ term }}
+        </text>
+      </template>
     </g>
   </g>
 </template>
@@ -262,5 +276,15 @@ const clip = useId();
 }
 .missing {
   fill: var(--line);
+}
+.words .logTerm {
+  font-size: 9.5px;
+  font-weight: 600;
+  fill: var(--ink);
+  stroke: none;
+  pointer-events: none;
+}
+.words .logTerm.light {
+  fill: var(--card);
 }
 </style>

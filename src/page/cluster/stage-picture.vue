@@ -5,6 +5,7 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
+import { isCore } from '../../search/levels.js';
 import { isPlayground, place } from '../navigation/place.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
@@ -68,7 +69,12 @@ const height = computed(() => {
   );
 });
 const isBare = computed(() => props.look?.isBare === true);
-const layout = computed(() => arrange(run.value.settings, { width: width.value, height: height.value }, props.look));
+/** The schedule of the counterexample that is shown, if any. */
+const schedule = computed(() => run.value.schedule?.schedule);
+const layout = computed(() => {
+  const look = { ...props.look, lacksClients: schedule.value && isCore(schedule.value) };
+  return arrange(run.value.settings, { width: width.value, height: height.value }, look);
+});
 const shortestUs = computed(() => (isPlaying.value ? READABLE_SEC * 1e6 * speed.value : 0));
 const scene = computed(() => {
   const trailUs = isPlaying.value ? TRAIL_SEC * 1e6 * speed.value : 0;
@@ -179,6 +185,7 @@ watch(
         :full-ring-us="ringUs"
         :hides="look?.hides ?? []"
         :hides-log="isBare"
+        :shows-log-terms="schedule !== undefined"
         :points-at-log="look?.pointsAt === 'log'"
         @pick="(beside) => emit('pick', i, beside)"
       />

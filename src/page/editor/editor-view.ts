@@ -7,9 +7,9 @@ import { autocompletion, closeBrackets, completionKeymap } from '@codemirror/aut
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { lintKeymap } from '@codemirror/lint';
-import { Annotation } from '@codemirror/state';
+import { Annotation, EditorState } from '@codemirror/state';
 import { EditorView, highlightActiveLine, hoverTooltip, keymap, lineNumbers } from '@codemirror/view';
-import { nextTick } from 'vue';
+import { nextTick, watch } from 'vue';
 import type { ScenarioError } from '../../scenario/index.js';
 import { panel } from '../navigation/panel.js';
 import { session } from '../session.js';
@@ -40,8 +40,11 @@ const typing = EditorView.updateListener.of(({ docChanged, transactions, state }
   if (isTyped) session.type(state.doc.toString());
 });
 
-function createEditor(): EditorView {
-  return new EditorView({
+// Undo must not bring back the text of another question.
+watch(session.latestQuestion, () => editor?.setState(newState()));
+
+function newState(): EditorState {
+  return EditorState.create({
     doc: session.text.value,
     extensions: [
       lineNumbers(),
@@ -65,7 +68,7 @@ function createEditor(): EditorView {
 
 /** Puts the editor into an element, and gives it the focus. */
 export function attachEditor(parent: HTMLElement): void {
-  editor ??= createEditor();
+  editor ??= new EditorView({ state: newState() });
   parent.append(editor.dom);
   showSessionText();
   const [error] = session.errors.value;

@@ -46,7 +46,7 @@ const sized = computed((): Chart => {
 
 <template>
   <h2>
-    {{ chart.title }}
+    {{ chart.title(session.run.value!) }}
     <small>
       {{ chart.unit }}<template v-if="chart.byMember">, {{ chart.byMember }}:<b v-for="(name, i) in run.recording.members" :key="name" :style="{ color: memberTextColor(i) }">{{ name }}</b></template>
     </small>

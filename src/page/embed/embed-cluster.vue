@@ -8,7 +8,7 @@ import MemberMenu from '../cluster/member-menu.vue';
 import StagePicture from '../cluster/stage-picture.vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { runStory } from '../shown-run.js';
+import { runStory, timeText } from '../shown-run.js';
 
 const { isPlaying, nowUs, nowSec } = player;
 const recording = computed(() => session.run.value!.recording);
@@ -37,10 +37,10 @@ function seek({ target }: Event): void {
       :max="lengthSec(recording)"
       step="any"
       :value="nowSec"
-      :aria-valuetext="`${nowSec.toFixed(2)} s`"
+      :aria-valuetext="timeText(nowSec)"
       @input="seek"
     >
-    <span>{{ nowSec.toFixed(2) }} s</span>
+    <span>{{ timeText(nowSec) }}</span>
   </div>
   <MemberMenu ref="menu" />
 </template>

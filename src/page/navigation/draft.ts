@@ -2,13 +2,15 @@
  * Keeps what the user has typed for as long as the URL (the *address*) does not hold it.
  *
  * The address holds a scenario only if it is valid and its run has ended, and the address of a report never holds one. Anything newer
- * is a *draft*: the editor's text and the user's own question. Every keystroke stores the draft in this tab, and the address gets a
+ * is a *draft*: the editor's text, the user's own question, and the form of an open sweep. Every keystroke stores the draft in this tab, and the address gets a
  * suffix that names it, as in `#/ask/election/draft-k3x9`. A reload and the back button therefore find the draft, whereas a shared
  * link, which has no suffix, opens what was shared. Other tabs do not have the draft, and ignore the suffix.
  */
 import { watch } from 'vue';
 import { session } from '../session.js';
 import { isExercise, ownQuestion } from '../share/question.js';
+import { readForm, type SweepForm } from '../sweep/form.js';
+import { form, isSweeping, showForm } from '../sweep/shown-sweep.js';
 import { panel } from './panel.js';
 import { addDraftToUrl, isPlayground, place } from './place.js';
 import { readFromTab, storeInTab } from './tab-storage.js';
@@ -17,6 +19,7 @@ interface Draft {
   readonly text: string;
   readonly question: string;
   readonly isExercise: boolean;
+  readonly sweep: SweepForm | undefined;
 }
 
 /** What the address opens without a draft, as JSON. Undefined while nothing is open, or something else is being opened. */
@@ -30,13 +33,18 @@ const keyOf = (id: string): string => `etcdsim draft ${id}`;
 const newDraftId = (): string => Math.random().toString(36).slice(2);
 
 function currentDraft(): string {
-  const draft: Draft = { text: session.text.value, question: ownQuestion.value, isExercise: isExercise.value };
+  const draft: Draft = {
+    text: session.text.value,
+    question: ownQuestion.value,
+    isExercise: isExercise.value,
+    sweep: isSweeping.value ? form.value : undefined,
+  };
   return JSON.stringify(draft);
 }
 
 /** Starts storing drafts. Call it once. */
 export function keepDrafts(): void {
-  watch([session.text, ownQuestion, isExercise], storeDraft, { flush: 'sync' });
+  watch([session.text, ownQuestion, isExercise, isSweeping, form], storeDraft, { flush: 'sync' });
   // The browser asks the user before it discards the page.
   addEventListener('beforeunload', (event) => {
     if (isDraftAtRisk) event.preventDefault();
@@ -70,6 +78,7 @@ export function resumeDraft(): void {
     ownQuestion.value = draft.question;
     isExercise.value = draft.isExercise;
     if (draft.text !== session.text.value) void session.replaceText(draft.text);
+    showForm(draft.sweep, draft);
     if (session.errors.value.length > 0) panel.value = 'yaml';
   }
   addressed = opened;
@@ -77,9 +86,12 @@ export function resumeDraft(): void {
 
 function storedDraft(id: string): Draft | undefined {
   try {
-    const { text, question, isExercise: hidesAnswer } = JSON.parse(readFromTab(keyOf(id)) ?? '');
+    const { text, question, isExercise: hidesAnswer, sweep } = JSON.parse(readFromTab(keyOf(id)) ?? '');
     const isDraft = typeof text === 'string' && typeof question === 'string';
-    return isDraft ? { text, question, isExercise: hidesAnswer === true } : undefined;
+    if (!isDraft) return undefined;
+    // An empty number field holds a text.
+    const numbers = { points: Number(sweep?.points), replications: Number(sweep?.replications) };
+    return { text, question, isExercise: hidesAnswer === true, sweep: sweep && readForm({ ...sweep, ...numbers }) };
   } catch {
     return undefined;
   }

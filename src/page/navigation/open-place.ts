@@ -12,10 +12,10 @@ import { session } from '../session.js';
 import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
 import { isExercise, ownQuestion, restoreQuestion, shownRun } from '../share/question.js';
 import { openingUs } from '../stage/elections.js';
-import { restoreSweep, sharedSweep } from '../sweep/shown-sweep.js';
+import { formProblem, restoreSweep, sharedSweep } from '../sweep/shown-sweep.js';
 import { endDraft, leaveDraft, resumeDraft } from './draft.js';
 import { isAlreadyShown, isPlayground, type Place, place, updateUrl } from './place.js';
-import { SHIPPED } from './shipped.js';
+import { questionNamed, SHIPPED } from './shipped.js';
 
 /** What the reader should know about the link that was opened; empty if nothing. */
 export const notice = ref('');
@@ -32,7 +32,7 @@ let pendingOpens = 0;
 /** Starts the synchronisation. Call it once. */
 export function followAddress(): void {
   watch(place, open, { immediate: true });
-  watch([session.run, session.pinned, session.isRunning, player.isPlaying, sharedSweep], writeAddress);
+  watch([session.run, session.pinned, session.isRunning, player.isPlaying, sharedSweep, formProblem], writeAddress);
   watch([ownQuestion, isExercise], (_now, _before, onCleanup) => {
     const timer = setTimeout(writeAddress, QUESTION_PAUSE_MS);
     onCleanup(() => clearTimeout(timer));
@@ -66,11 +66,13 @@ async function open(wanted: Place): Promise<void> {
   } finally {
     pendingOpens--;
   }
+  // The user may have changed something, such as opening a sweep, before the first answer was there.
+  await writeAddress();
 }
 
 async function openNamed(next: Place): Promise<void> {
   const name = 'name' in next ? next.name : undefined;
-  const question = name === undefined ? QUESTIONS[0] : QUESTIONS.find((each) => each.name === name);
+  const question = name === undefined ? QUESTIONS[0] : questionNamed(name);
   const [text, pinned] = next.kind === 'scenario' ? [SHIPPED.get(next.name)] : [question?.scenario, question?.pinned];
   if (text === undefined) throw new BadLink(`This version of etcdsim has no ${next.kind} called "${name}".`);
   restoreQuestion({});
@@ -114,13 +116,15 @@ export async function packShown(): Promise<string | undefined> {
 async function writeAddress(): Promise<void> {
   const shown = shownRun();
   if (shown === undefined || pendingOpens > 0 || session.isRunning.value || !isPlayground(place.value)) return;
+  // A link cannot hold a sweep whose form has an error, so that remains a draft.
+  if (formProblem.value !== '') return;
   if (contentKey(shown) === openedKey && place.value.draft === undefined) return;
   const packed = await packRun(shown);
 
   // The page may have changed meanwhile. If the text has errors, it is not the one that is shown, and remains a draft.
   const now = shownRun();
   const isCurrent = now !== undefined && contentKey(now) === contentKey(shown) && shown.text === session.text.value;
-  if (!isCurrent || pendingOpens > 0 || !isPlayground(place.value)) return;
+  if (!isCurrent || pendingOpens > 0 || formProblem.value !== '' || !isPlayground(place.value)) return;
   openedKey = undefined;
   notice.value = '';
   // The first change gets a history entry of its own, so that the back button undoes all of them.

@@ -4,8 +4,8 @@ import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue';
 import { unbroken } from '../../words/number.js';
 import { QUESTIONS } from '../lessons/questions.js';
 import { askedQuestion } from '../share/question.js';
+import { MENU } from './menu.js';
 import { place } from './place.js';
-import { SHIPPED_TOPICS } from './shipped.js';
 
 const more = useTemplateRef<HTMLDetailsElement>('more');
 
@@ -52,11 +52,11 @@ onBeforeUnmount(() => removeEventListener('pointerdown', closeIfOutside));
               <a :href="`#/ask/${name}`">{{ text }}</a>
             </li>
           </ul>
-          <div v-for="({ heading, questions }, i) in SHIPPED_TOPICS" :key="heading" class="topic">
+          <div v-for="({ heading, entries }, i) in MENU" :key="heading" class="topic">
             <p :id="`topic-${i}`">{{ heading }}</p>
             <ul :aria-labelledby="`topic-${i}`">
-              <li v-for="{ name, text } in questions" :key="name">
-                <a :href="`#/scenario/${name}`" :aria-current="text === askedQuestion ? 'true' : undefined">{{ unbroken(text) }}</a>
+              <li v-for="{ name, question: text } in entries" :key="name">
+                <a :href="`#/ask/${name}`" :aria-current="text === askedQuestion ? 'true' : undefined">{{ unbroken(text) }}</a>
               </li>
             </ul>
           </div>

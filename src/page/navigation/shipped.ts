@@ -1,8 +1,7 @@
-/*
- * The built-in scenarios of scenarios/, bundled into the page. Most begin their description with the question that they
- * answer.
- */
-import { topicsOf } from './topics.js';
+/* The built-in scenarios of scenarios/, bundled into the page, and the questions that are asked with them. */
+
+import { QUESTIONS, type Question } from '../lessons/questions.js';
+import { MENU_ENTRIES, scenariosOf } from './menu.js';
 
 const FILES = import.meta.glob<string>('../../../scenarios/*.yaml', {
   query: '?raw',
@@ -15,10 +14,13 @@ export const SHIPPED: ReadonlyMap<string, string> = new Map(
   Object.entries(FILES).map(([path, text]) => [path.split('/').at(-1)!.replace('.yaml', ''), text]),
 );
 
-/** The scenarios' questions, grouped by topic. */
-export const SHIPPED_TOPICS = topicsOf(SHIPPED);
+/** The question of the menu that is asked with this built-in scenario, if there is one. */
+export function menuQuestion(name: string): Question | undefined {
+  const entry = MENU_ENTRIES.find((each) => each.name === name);
+  return entry && { name, text: entry.question, ...scenariosOf(entry, SHIPPED.get(name)!) };
+}
 
-/** Each scenario's question, by the scenario's name. */
-export const SHIPPED_QUESTIONS: ReadonlyMap<string, string> = new Map(
-  SHIPPED_TOPICS.flatMap(({ questions }) => questions.map(({ name, text }) => [name, text] as const)),
-);
+/** One of the examples at the top of the playground, or a question of the menu. */
+export function questionNamed(name: string): Question | undefined {
+  return QUESTIONS.find((each) => each.name === name) ?? menuQuestion(name);
+}

@@ -10,6 +10,7 @@ import { unpackRecording } from '../../explain/recording/packed.js';
 import type { ScenarioRun } from '../../explain/report/content.js';
 import { textOfRun } from '../../explain/report/run-list.js';
 import { leaveDraft, resumeDraft } from '../navigation/draft.js';
+import { panel } from '../navigation/panel.js';
 import { withoutDraft } from '../navigation/place.js';
 import { player } from '../player.js';
 import { session, validScenario } from '../session.js';
@@ -41,6 +42,8 @@ export const openedFailures = computed(() => {
 async function openFromUrl(): Promise<void> {
   if (content === undefined) return;
   leaveDraft();
+  restoreSweep(undefined);
+  panel.value = undefined;
   const named = /^#run=(\d+)$/.exec(withoutDraft(location.hash))?.[1];
   const index = content.isOneRun ? 0 : Number(named ?? Number.NaN);
   if (!(index < content.runs.length)) {

@@ -67,7 +67,7 @@ async function startTyping(firstCharacter?: string): Promise<void> {
   if (firstCharacter === undefined) field.value?.select();
 }
 
-function applyTyped(): void {
+function applyTyped({ type }: Event): void {
   if (typed.value === undefined) return;
   // An empty field leaves the value as it is.
   const result = typed.value.trim() === '' ? { value: input.value } : read(typed.value);
@@ -75,13 +75,19 @@ function applyTyped(): void {
     setProblem(result.problem);
     return;
   }
-  void closeField();
+  // After a blur, the focus has already moved on.
+  if (type === 'blur') dropTyped();
+  else void closeField();
   if (result.value !== input.value) emit('change', result.value, input, false);
 }
 
-async function closeField(): Promise<void> {
+function dropTyped(): void {
   typed.value = undefined;
   setProblem('');
+}
+
+async function closeField(): Promise<void> {
+  dropTyped();
   await nextTick();
   word.value?.focus();
 }
@@ -95,9 +101,7 @@ function setProblem(problem: string): void {
 watch(
   () => input.value,
   () => {
-    if (!isRefused.value) return;
-    typed.value = undefined;
-    setProblem('');
+    if (isRefused.value) dropTyped();
   },
 );
 onBeforeUnmount(() => setProblem(''));

@@ -65,7 +65,7 @@ const code = computed(() =>
     <label for="embed-shows">Show</label>
     <select id="embed-shows" v-model="shows">
       <option :value="CLUSTER">The cluster</option>
-      <option v-for="{ name, title } in relevant" :key="name" :value="name">Chart: {{ title }}</option>
+      <option v-for="{ name, title } in relevant" :key="name" :value="name">Chart: {{ title(session.run.value!) }}</option>
     </select>
     <label for="embed-drag">Adjustable</label>
     <select id="embed-drag" v-model="drag">

@@ -7,6 +7,7 @@
 import { encode } from 'uqr';
 import { COLORS } from '../../report/figures/colors.js';
 import { unbroken } from '../../words/number.js';
+import { timeText } from '../shown-run.js';
 
 /** The content of a shared image, besides the cluster. */
 export interface PictureWords {
@@ -101,7 +102,7 @@ export class PictureSheet {
     const left = { x: MARGIN, width: STAGE.width };
     if (stage !== undefined)
       context.drawImage(stage, MARGIN - BLEED, top - BLEED, STAGE.width + 2 * BLEED, STAGE.height + 2 * BLEED);
-    this.write(`${nowSec.toFixed(2)} s`, { ...EVENT, weight: 600 }, { ...left, y: top });
+    this.write(timeText(nowSec), { ...EVENT, weight: 600 }, { ...left, y: top });
     let rightBottom = this.drawEvents(nowSec, top);
     if (words.events.length === 0) rightBottom = this.drawMetrics(top);
     else if (this.qrCode.length === 0) rightBottom = this.drawMetrics(rightBottom + 20);
@@ -147,7 +148,7 @@ export class PictureSheet {
         this.context.fillStyle = COLORS.ink.light;
         this.context.fillRect(RIGHT_X - 14, y + 3, 3, 18);
       }
-      this.write(`${atSec.toFixed(2)} s`, { ...EVENT, color: 'soft' }, { x: RIGHT_X, width: 200, y });
+      this.write(timeText(atSec), { ...EVENT, color: 'soft' }, { x: RIGHT_X, width: 200, y });
       y = this.write(text, { ...EVENT, color: atSec <= nowSec ? 'ink' : 'soft' }, { ...column, y }) + 8;
     }
     return y;

@@ -75,10 +75,16 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
   const { settings, recording } = session.run.value!;
   const other = session.pinned.value?.settings;
   const instead = other === undefined ? '' : differingWords(other, settings);
+  const { answer, range, means } = currentAnswer.value;
   return {
     question: askedQuestion.value,
-    ...currentAnswer.value,
-    reason: sentences(currentVerdict.value!.reason, currentVerdict.value!.cause?.replace(/\n(- )?/g, ' ')),
+    answer,
+    range,
+    reason: sentences(
+      means && `${means} In this run:`,
+      currentVerdict.value!.reason,
+      currentVerdict.value!.cause?.replace(/\n(- )?/g, ' '),
+    ),
     scenario: `${plainText(sentenceOf(settings, { data: session.valid.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
     events: events.map(({ atUs, text }) => ({ atSec: secondsAt(recording, atUs), text })),
     metrics: keyMetrics.value,

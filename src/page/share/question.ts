@@ -1,12 +1,10 @@
 /*
  * The question that the page shows as the title of a run, and the state that goes into a shared link or a saved report.
- * The question is the user's own, or else one of the playground's examples (`QUESTIONS`), or else that of a built-in
- * scenario.
+ * The question is the user's own, or else one of the playground's examples (`QUESTIONS`), or else one of its menu.
  */
 import { computed, ref } from 'vue';
 import { QUESTIONS } from '../lessons/questions.js';
-import { place } from '../navigation/place.js';
-import { SHIPPED, SHIPPED_QUESTIONS } from '../navigation/shipped.js';
+import { menuQuestion } from '../navigation/shipped.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { currentVerdict } from '../shown-run.js';
@@ -32,17 +30,18 @@ export function restoreQuestion({
   isAnswerHidden.value = hidesAnswer;
 }
 
+const scenarioName = computed(() => session.valid.value?.settings.name ?? '');
+const ofMenu = computed(() => menuQuestion(scenarioName.value));
+
 /** The question that the run answers; empty if there is none. */
 export const askedQuestion = computed((): string => {
   const text = session.text.value;
   // Until the run has finished, an example question is recognised by its scenario's text.
   const pending = session.run.value?.text === text ? undefined : QUESTIONS.find(({ scenario }) => scenario === text);
   const example = pending ?? QUESTIONS.find(({ name }) => name === currentVerdict.value?.question);
-  const route = place.value;
-  // The address of a sweep holds the scenario's text instead of its name.
-  const name = route.kind === 'scenario' ? route.name : [...SHIPPED].find(([, own]) => own === text)?.[0];
-  const shipped = name === undefined ? undefined : SHIPPED_QUESTIONS.get(name);
-  return ownQuestion.value.trim() || (example?.text ?? shipped ?? '');
+  const fromMenu = ofMenu.value;
+  const isOpen = fromMenu?.scenario === text && (fromMenu.pinned === undefined || session.isComparing.value);
+  return ownQuestion.value.trim() || (example?.text ?? (isOpen ? fromMenu.text : ''));
 });
 
 /** The run and the moment that are shown, with the reader's question and sweep. */

@@ -5,9 +5,14 @@
 import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
 import { runSection } from '../../explain/report/run-section.js';
+import type { ReportSection, SectionCell } from '../../explain/report/section.js';
+import { sweepReport } from '../../explain/sweep/sweep-report.js';
 import { content } from '../report/content.js';
 import { type PlayedRun, session } from '../session.js';
 import { plainVerdict } from '../shown-run.js';
+import { toSweptScenario } from '../sweep/plan.js';
+import { runningSweepOf } from '../sweep/running-sweep.js';
+import { plan } from '../sweep/shown-sweep.js';
 import { findings } from '../verdict/experiments.js';
 import { headlineOf } from '../verdict/headline.js';
 import type { SharedRun } from './link.js';
@@ -59,10 +64,27 @@ export function saveReport(run: PlayedRun): void {
   const html = reportDocument(emptyPage(), {
     title,
     // The static text is visible before the app starts, so it is left out if the answer is to be hidden.
-    sections: shared?.hidesAnswer || !isOfThisRun ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))],
+    sections: shared?.hidesAnswer ? [] : staticSections(isOfThisRun ? run : undefined),
     content: own,
   });
   saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
+}
+
+/** What the file shows without scripts: the sweep if one is open, and otherwise the run. */
+function staticSections(run: PlayedRun | undefined): readonly ReportSection[] {
+  if (plan.value === undefined) return run === undefined ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))];
+  const cells = runningSweepOf(plan.value).cells.value;
+  const { runs, metric } = plan.value;
+  if (cells.length < runs.length || (metric !== undefined && !cells.some(({ metrics }) => metric in metrics))) {
+    const reason = 'It had no result yet when it was saved. Open this file in a browser that runs scripts.';
+    return [{ question: ['A sweep of this scenario'], answer: 'This file holds a sweep.', reason, notes: [] }];
+  }
+  // The file does not hold the single runs, so its values cannot open them.
+  const unlinked = (cell: SectionCell): SectionCell => (typeof cell === 'string' ? cell : cell.text);
+  return sweepReport(toSweptScenario(plan.value, cells)).sections.map(({ table, ...section }) => ({
+    ...section,
+    table: table && { ...table, rows: table.rows.map((row) => ({ cells: row.cells.map(unlinked) })) },
+  }));
 }
 
 /** The page as it was before it showed anything. */

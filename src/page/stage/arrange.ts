@@ -23,7 +23,7 @@ export function arrange({ cluster, network }: ResolvedScenario, size: Size, look
   const zones = new Map(network.hosts.map(({ name, zone }) => [name, zone]));
   const input: LayoutInput = {
     members,
-    clients: look.isBare ? [] : apiservers,
+    clients: look.isBare || look.lacksClients ? [] : apiservers,
     isStacked,
     roundTrip: (one, other) => roundTripUs(network, one, other),
     zoneOf: (host) => zones.get(host),

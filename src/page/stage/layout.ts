@@ -49,6 +49,8 @@ export interface DistanceText extends Point {
 export interface StageLook {
   /** Whether there are only the members: no apiserver, and no squares for their logs. */
   readonly isBare?: boolean | undefined;
+  /** Whether there is no apiserver, as for the Raft core. */
+  readonly lacksClients?: boolean | undefined;
   /** Whether members stay large in a tight box, because the text is about their logs and terms. */
   readonly staysLarge?: boolean | undefined;
   /** What is marked, because the text is about it. */

@@ -8,7 +8,7 @@ import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultEffect } from '../../model/faults/index.js';
 import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.js';
 import { lastIndexUntil, Spans, valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
+import { type MemberStates, type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Way, Ways } from './ways.js';
 
@@ -25,6 +25,8 @@ export interface MemberScene {
   readonly term: number;
   /** The newest entries of the cluster, oldest first, as this member has them. */
   readonly log: readonly LogEntry[];
+  /** The terms of those entries; 0 for one that is missing, or whose term is unknown. */
+  readonly logTerms: readonly number[];
   /** The index of the last log entry on its disk. */
   readonly stored: number;
   readonly committed: number;
@@ -88,8 +90,9 @@ export class Scenes {
     const stored = valueAt(state.stored, atUs);
     const committed = valueAt(state.committed, atUs);
     const role = ROLES[valueAt(state.role, atUs)]!;
-    const log = Array.from({ length: Math.min(newest, LOG_LENGTH) }, (_, offset): LogEntry => {
-      const index = newest - Math.min(newest, LOG_LENGTH) + 1 + offset;
+    const shownCount = Math.min(newest, LOG_LENGTH);
+    const indexes = Array.from({ length: shownCount }, (_, offset) => newest - shownCount + 1 + offset);
+    const log = indexes.map((index): LogEntry => {
       if (index > stored) return 'missing';
       return index <= committed ? 'committed' : 'waiting';
     });
@@ -103,6 +106,7 @@ export class Scenes {
       role,
       term: valueAt(state.term, atUs),
       log,
+      logTerms: indexes.map((index) => (index > stored ? 0 : termOfEntry(state, index, atUs))),
       stored,
       committed,
       applied: valueAt(state.applied, atUs),
@@ -124,6 +128,12 @@ export class Scenes {
     }
     return writes;
   }
+}
+
+function termOfEntry({ logTerms }: MemberStates, index: number, atUs: number): number {
+  let row = lastIndexUntil(logTerms.atUs, atUs);
+  while (row >= 0 && logTerms.index[row]! > index) row--;
+  return logTerms.term[row] ?? 0;
 }
 
 /**

@@ -9,6 +9,7 @@ import StagePicture from '../cluster/stage-picture.vue';
 import LessonText from '../lessons/lesson-text.vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
+import { timeText } from '../shown-run.js';
 import type { StageLook } from '../stage/layout.js';
 import { speedText } from '../stage/pace.js';
 import { endStory, fillScreen, fillsScreen } from './full-screen.js';
@@ -93,7 +94,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
       <h1>{{ title }}</h1>
       <p class="clock">
         <span v-if="isPlaying && speed < 1">{{ speedText(speed) }}</span>
-        <b>{{ nowSec.toFixed(2) }} s</b>
+        <b>{{ timeText(nowSec) }}</b>
       </p>
     </div>
     <div class="picture">

@@ -115,9 +115,14 @@ export function planOf(
   };
 }
 
-/** Drops the spaces around a number, before its unit, and between its thousands. `1 5ms` keeps its space, and is refused. */
-const endsOf = ({ from, to }: SweepForm): readonly string[] =>
-  [from, to].map((end) => end.trim().replace(/\s+(?=[^\d\s.]|\d{3}(?!\d))/g, ''));
+/**
+ * Drops the spaces around a number, before its unit, and between its thousands. `1 5ms` keeps its space, and is refused. A plain 0 gets
+ * the unit of the other end.
+ */
+function endsOf({ from, to }: SweepForm): readonly string[] {
+  const ends = [from, to].map((end) => end.trim().replace(/\s+(?=[^\d\s.]|\d{3}(?!\d))/g, ''));
+  return ends.map((end, i) => (end === '0' ? `0${ends[1 - i]!.replace(/^[\d.]*/, '')}` : end));
+}
 
 /** What is wrong with the form itself. The scenario's own checks find the rest, such as a wrong unit. */
 function formProblem(form: SweepForm, settings: SweepSettings): string | undefined {

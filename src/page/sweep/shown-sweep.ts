@@ -19,7 +19,7 @@ export const startsByItself = ref(false);
 
 export const form = shallowRef(BLANK_FORM);
 
-/** Whether the user or a link has set the number of runs. Until then, it follows the scenario. */
+/** Whether the user or a link has set another number of runs than the default. Until then, it follows the scenario. */
 let areRunsChosen = false;
 
 export function changeForm(change: Partial<SweepForm>): void {
@@ -69,15 +69,16 @@ export function toggleSweep(): void {
   if (isSweeping.value) fitFormToScenario();
 }
 
+function defaultRuns(): number {
+  return session.valid.value?.settings.faults.length ? RUNS_WITH_FAULTS : BLANK_FORM.replications;
+}
+
 function fitFormToScenario(): void {
   const scenario = session.valid.value;
   if (scenario === undefined) return;
-  const { client, faults } = scenario.settings;
-  const own = client.balancer.name;
+  const own = scenario.settings.client.balancer.name;
   if (form.value === BLANK_FORM && own !== BLANK_FORM.balancer) changeForm({ otherBalancer: own });
-  if (!areRunsChosen) {
-    form.value = { ...form.value, replications: faults.length > 0 ? RUNS_WITH_FAULTS : BLANK_FORM.replications };
-  }
+  if (!areRunsChosen) form.value = { ...form.value, replications: defaultRuns() };
 
   // A new form begins with the first useful setting, and so does one whose setting an edit has removed from the scenario.
   if (sweepSettings.value.paths.includes(form.value.path)) return;
@@ -88,7 +89,7 @@ function fitFormToScenario(): void {
 watch(session.valid, () => isSweeping.value && fitFormToScenario(), { flush: 'sync' });
 
 /** A larger sweep does not start automatically, so that a link cannot keep the reader's computer busy. */
-const MAX_UNASKED_RUNS = 200;
+export const MAX_UNASKED_RUNS = 200;
 
 /**
  * Shows the sweep that came with a link or a file, or none. The session has to have its scenario already.
@@ -100,11 +101,19 @@ export function restoreSweep(
   shared: SweepForm | undefined,
   { isExercise }: { readonly isExercise?: boolean | undefined } = {},
 ): string {
-  form.value = shared ?? BLANK_FORM;
-  areRunsChosen = shared !== undefined;
-  isSweeping.value = shared !== undefined;
-  startsByItself.value = plan.value !== undefined && plan.value.runs.length <= MAX_UNASKED_RUNS && !isExercise;
+  showForm(shared, { isExercise });
   const problem = formProblem.value;
-  if (problem !== '') restoreSweep(undefined);
+  if (problem !== '') showForm(undefined);
   return problem;
+}
+
+/** Like `restoreSweep`, but keeps a form that has an error, for the user to correct. */
+export function showForm(
+  shown: SweepForm | undefined,
+  { isExercise }: { readonly isExercise?: boolean | undefined } = {},
+): void {
+  form.value = shown ?? BLANK_FORM;
+  areRunsChosen = shown !== undefined && shown.replications !== defaultRuns();
+  isSweeping.value = shown !== undefined;
+  startsByItself.value = plan.value !== undefined && plan.value.runs.length <= MAX_UNASKED_RUNS && !isExercise;
 }

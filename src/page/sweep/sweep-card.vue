@@ -5,7 +5,7 @@ import { comparisonTable } from '../../explain/sweep/comparison-table.js';
 import { sweepAnswer } from '../../explain/sweep/sweep-answer.js';
 import { comparisonsOf } from '../../explain/sweep/sweep-comparison.js';
 import { sweepFigure, sweepRatioFigure } from '../../explain/sweep/sweep-report.js';
-import { isAboutSame, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
+import { needsMoreRuns, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
 import { figureSvg } from '../../report/figures/figure.js';
 import { unbroken } from '../../words/number.js';
 import YamlError from '../editor/yaml-error.vue';
@@ -16,7 +16,7 @@ import { fileNameOf, saveFile } from '../share/save.js';
 import ComparedTable from './compared-table.vue';
 import { csvOf, MAX_REPLICATIONS, toSweptScenario } from './plan.js';
 import { type RunningSweep, runningSweepOf } from './running-sweep.js';
-import { changeForm, form, formProblem, plan, startsByItself, toggleSweep } from './shown-sweep.js';
+import { changeForm, form, formProblem, MAX_UNASKED_RUNS, plan, startsByItself, toggleSweep } from './shown-sweep.js';
 import SweepFields from './sweep-form.vue';
 
 const name = computed(() => fileNameOf(session.valid.value!.settings.name));
@@ -31,6 +31,12 @@ const isDone = computed(() => cells.value.length === plan.value?.runs.length);
 const action = computed(() => {
   if (isRunning.value) return 'Stop';
   return cells.value.length > 0 && !isDone.value ? 'Resume' : 'Run';
+});
+
+const emptyText = computed(() => {
+  const runs = plan.value?.runs.length ?? 0;
+  if (isRunning.value || runs <= MAX_UNASKED_RUNS) return 'The curves fill in as the runs finish.';
+  return `This sweep has ${runs} runs, too many to start by itself. Press Run.`;
 });
 
 function toggle(): void {
@@ -82,9 +88,7 @@ const figure = computed(() => (form.value.showsRatios && ratios.value) || (swept
 /** The number of runs that is offered if a row of the main table shows neither a difference nor that there is none. */
 const moreReplications = computed((): number | undefined => {
   const { replications } = form.value;
-  const isUndecided = comparisons.value[0]?.rows.some(
-    ({ outcome, paired }) => outcome.kind === 'no-significant-difference' && !isAboutSame(paired!),
-  );
+  const isUndecided = comparisons.value[0]?.rows.some(needsMoreRuns);
   if (!isUndecided || replications >= MAX_REPLICATIONS) return undefined;
   return Math.min(MAX_REPLICATIONS, Math.max(RUNS_WITH_FAULTS, 2 * replications));
 });
@@ -131,13 +135,17 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
         <!-- `v-html` is safe here: `figureSvg` escapes all text. -->
         <figure v-if="chart" v-html="chart" />
       </div>
-      <p v-if="!chart" class="empty">The curves fill in as the runs finish.</p>
+      <p v-if="!chart" class="empty">{{ emptyText }}</p>
       <button v-if="ratios" class="plain" type="button" @click="changeForm({ showsRatios: !form.showsRatios })">
         {{ form.showsRatios ? 'Show the values' : 'Show the ratios' }}
       </button>
       <p role="status">
-        <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.reason) }}</template>
+        <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.summary) }}</template>
       </p>
+      <details v-if="answer?.caveats" class="caveats">
+        <summary>Caveats</summary>
+        {{ unbroken(answer.caveats) }}
+      </details>
       <p v-if="moreReplications" class="undecided">
         The runs do not decide every comparison.
         <button class="plain" type="button" @click="runMore(moreReplications)">Run each {{ moreReplications }} times</button>
@@ -189,6 +197,10 @@ button:disabled {
   font-size: 13px;
   color: var(--soft);
 }
+.caveats summary {
+  cursor: pointer;
+}
+.caveats,
 .undecided {
   color: var(--soft);
 }

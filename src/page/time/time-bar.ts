@@ -3,8 +3,11 @@
  * leader), *phases* (named segments of the bar), and the periods in which requests failed. The *view* is the time range
  * that is visible after zooming and panning.
  */
+import { sum } from 'd3-array';
+import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { momentMark } from '../../explain/words/moment-text.js';
 import { faults } from '../../model/faults/index.js';
+import { countedIn } from '../../run/recording/counted.js';
 import type { Moment, Recording } from '../../run/recording/recording.js';
 
 /** An event that the time bar names. */
@@ -111,22 +114,32 @@ export interface Failures {
   readonly stretches: readonly TimeView[];
 }
 
-/** The requests that had failed by `byUs`. Each covers the time from when it was issued until its error. */
-export function failuresOf({ requests, startUs }: Recording, byUs: number): Failures {
-  const { issuedUs, endedUs, error } = requests.columns;
+/** The requests to etcd that had failed by `byUs`. Each covers the time from when it was issued until its error. */
+export function failuresOf(recording: Recording, byUs: number): Failures {
+  const { issuedUs, endedUs, error } = recording.requests.columns;
+  const isCounted = countedIn(recording);
   const stretches: { fromUs: number; toUs: number }[] = [];
   let count = 0;
   // The rows are in the order in which the requests were sent.
   for (let row = 0; row < error.length; row++) {
     const [fromUs, toUs] = [issuedUs[row]!, endedUs[row]!];
     const hasFailed = error[row]! >= 0 && toUs <= byUs;
-    if (!hasFailed || fromUs < startUs) continue;
+    if (!hasFailed || !isCounted(row)) continue;
     count++;
     const last = stretches.at(-1);
     if (last !== undefined && fromUs <= last.toUs) last.toUs = Math.max(last.toUs, toUs);
     else stretches.push({ fromUs, toUs });
   }
   return { count, stretches };
+}
+
+/** The Kubernetes API calls that have failed, and the slices of the run in which they were sent. */
+export function failedCallsOf({ recording: { startUs }, summary: { slices, sliceUs } }: JudgedRun): Failures {
+  const failing = slices.filter(({ failed }) => failed > 0);
+  return {
+    count: sum(failing, ({ failed }) => failed),
+    stretches: failing.map(({ atUs }) => ({ fromUs: startUs + atUs, toUs: startUs + atUs + sliceUs })),
+  };
 }
 
 /** A stretch of a run with a name. */

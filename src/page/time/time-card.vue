@@ -10,6 +10,7 @@ import { memberColor, memberTextColor } from '../member-color.js';
 import { headingForUs, player } from '../player.js';
 import { session } from '../session.js';
 import {
+  failedCallsOf,
   failuresOf,
   IMPORTANT_RANK,
   marksOf,
@@ -94,7 +95,11 @@ const phases = computed(() => {
   });
   return shown.filter(({ left, right }) => right > left);
 });
-const failures = computed(() => failuresOf(recording.value, revealedUntilUs.value));
+/** Under Kubernetes, the verdict counts API calls, and so does the bar. */
+const isApi = computed(() => session.run.value!.summary.isApi);
+const failures = computed(() =>
+  isApi.value ? failedCallsOf(session.run.value!) : failuresOf(recording.value, revealedUntilUs.value),
+);
 /** The failures' stretches that are in view, in pixels. Those that would touch are joined. */
 const failureLines = computed(() => {
   const lines: { left: number; right: number }[] = [];
@@ -112,7 +117,10 @@ const failureLines = computed(() => {
 const failedLabel = computed(() => {
   const [first] = failureLines.value;
   if (first === undefined) return undefined;
-  const text = `${counted(failures.value.count, 'failed request')}, from send to error`;
+  const { count } = failures.value;
+  const text = isApi.value
+    ? `${counted(count, 'failed API call')}, by the time of sending`
+    : `${counted(count, 'failed request')}, from send to error`;
   const length = text.length * CHAR_WIDTH_PX;
   const left = Math.max(first.left, first.right - length);
   return { text, left: Math.max(0, Math.min(left, width.value - length)), length };

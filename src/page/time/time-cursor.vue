@@ -3,6 +3,7 @@
 import { computed } from 'vue';
 import { durationText } from '../../words/duration.js';
 import { player } from '../player.js';
+import { timeText } from '../shown-run.js';
 import type { Phase, TimeMark } from './time-bar.js';
 
 const props = defineProps<{
@@ -25,7 +26,7 @@ const latest = computed(() => {
 });
 const valueText = computed(() => {
   const phase = props.phases.find(({ toUs }) => nowUs.value < toUs)?.text;
-  return [`${nowSec.value.toFixed(2)} s`, phase, latest.value].filter(Boolean).join(', ');
+  return [timeText(nowSec.value), phase, latest.value].filter(Boolean).join(', ');
 });
 </script>
 
@@ -43,7 +44,7 @@ const valueText = computed(() => {
   >
     <circle :cx="x(nowUs)" :cy="y" :r="radius" />
     <text v-if="captionY !== undefined" x="2" :y="captionY">
-      {{ nowSec.toFixed(2) }} s{{ latest === undefined ? '' : `, ${latest}` }}
+      {{ timeText(nowSec) }}{{ latest === undefined ? '' : `, ${latest}` }}
     </text>
   </g>
 </template>

@@ -3,10 +3,13 @@
  * the metric that they are about. The playground's example questions, which are recognised by the scenario's name, get a
  * direct answer instead, such as "m2 takes over after 1.3 s." A comparison with a *pinned* run gets the difference.
  */
-import { distanceChange } from '../../explain/sentence/comparison.js';
-import type { Verdict } from '../../explain/verdict/answer.js';
-import { differenceVerdict } from '../../explain/verdict/difference.js';
+import { metricTitle } from '../../explain/report/metric-words.js';
+import { differingWords, distanceChange } from '../../explain/sentence/comparison.js';
+import { resultText } from '../../explain/sweep/comparison-words.js';
+import type { Verdict, VerdictMetric } from '../../explain/verdict/answer.js';
+import { differenceText, differenceVerdict } from '../../explain/verdict/difference.js';
 import { metricText } from '../../explain/verdict/key-metrics.js';
+import { intervalText, meanTexts, needsMoreRuns, type PairedResult } from '../../explain/verdict/paired-result.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import { disablesMember } from '../../model/faults/index.js';
@@ -36,12 +39,45 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
     const change = distanceChange(run.settings, pinned.settings);
     const difference = differenceVerdict(run, pinned, change?.subject);
     if (difference === undefined) return verdict;
-    const answer = question === 'leader-only' ? pickLeaderAnswer(run, pinned) : undefined;
+    const answer = pickLeaderAnswer(run, pinned, difference.difference, difference.figure);
     const isAsked = answer !== undefined || (question === 'distance' && change?.byUs === ASKED_DELAY_US);
     return { ...difference, ...(answer && { answer }), ...(isAsked && { question }), isDifference: true };
   }
   const own = ANSWERS.get(question)?.(run, verdict);
   return own === undefined ? withLateFault(run, verdict) : { ...own, cause: verdict.cause, question };
+}
+
+/** The result of a comparison over several pairs of runs. */
+export interface MeanAnswer {
+  readonly answer: string;
+  /** The mean difference with its confidence interval. */
+  readonly range: string;
+  /** Names the metric, and both sides with their means. */
+  readonly means: string;
+}
+
+export function meanAnswerOf(
+  result: PairedResult,
+  figure: VerdictMetric,
+  { run, pinned }: { readonly run: JudgedRun; readonly pinned: JudgedRun },
+): MeanAnswer {
+  const { outcome, paired } = result;
+  let answer = needsMoreRuns(result) ? 'Undecided: the difference may be chance.' : `${capital(resultText(outcome))}.`;
+  if (outcome.kind === 'different') {
+    const subject = distanceChange(run.settings, pinned.settings)?.subject ?? 'The change';
+    answer =
+      pickLeaderAnswer(run, pinned, paired.difference, figure) ?? differenceText(paired.difference, figure, subject);
+  }
+  const [own, reference] = meanTexts(result);
+  const [ownSide, otherSide] = [
+    differingWords(run.settings, pinned.settings),
+    differingWords(pinned.settings, run.settings),
+  ];
+  const sides =
+    ownSide !== '' && otherSide !== ''
+      ? `${own} with ${ownSide}, and ${reference} with ${otherSide}`
+      : `${own} with the change, and ${reference} without it`;
+  return { answer, range: intervalText(result), means: `${metricTitle(figure.metric)}, on average: ${sides}.` };
 }
 
 /** Adds a note if the run ended before one of the scenario's faults was due. */
@@ -134,13 +170,20 @@ function failoverIn({ recording }: JudgedRun): Failover | undefined {
   };
 }
 
-/** Is pick leader faster than round robin? Undefined if anything else differs too. */
-function pickLeaderAnswer(run: JudgedRun, pinned: JudgedRun): string | undefined {
+/** Is pick leader faster than round robin? Undefined if that is not the question, or if anything else differs too. */
+function pickLeaderAnswer(
+  run: JudgedRun,
+  pinned: JudgedRun,
+  difference: number,
+  figure: VerdictMetric | undefined,
+): string | undefined {
+  if (run.settings.name !== 'leader-only' || figure === undefined) return undefined;
   const [own, other] = [run, pinned].map(({ settings: { cluster, network, client, workload, faults, stop } }) =>
     JSON.stringify([cluster, network, { ...client, balancer: undefined }, workload, faults, stop]),
   );
   if (own !== other || run.settings.client.balancer.name !== 'pick-leader') return undefined;
-  const verdict = differenceVerdict(run, pinned, 'it');
-  if (verdict === undefined || (verdict.difference !== 0 && verdict.figure?.unit !== 'time')) return undefined;
-  return `${verdict.difference < 0 ? 'Yes' : 'No'}, ${verdict.answer}`;
+  if (difference === 0) return 'No, it makes no difference.';
+  return figure.unit === 'time'
+    ? `${difference < 0 ? 'Yes' : 'No'}, ${differenceText(difference, figure, 'it')}`
+    : undefined;
 }

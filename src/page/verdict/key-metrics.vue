@@ -5,7 +5,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { metricText } from '../../explain/verdict/key-metrics.js';
-import { slowestRequest } from '../../explain/why/routes.js';
+import { slowestRequest } from '../../run/recording/counted.js';
 import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
 import { keyMetrics, openRequest } from '../shown-run.js';
@@ -18,14 +18,15 @@ const metrics = computed(() => {
   });
 });
 const slowest = computed(() => {
-  const { recording, result } = session.run.value!;
+  const { recording, result, summary } = session.run.value!;
   const row = slowestRequest(recording);
   if (row === undefined) return undefined;
   const { issuedUs, endedUs } = recording.requests.columns;
   // The metrics beside it leave out the warm-up.
   const warmUpUs = (result.metrics['warm_up']?.value ?? 0) * 1e6;
   const isInWarmUp = warmUpUs > 0 && endedUs[row]! - recording.startUs < warmUpUs;
-  const label = isInWarmUp ? 'max latency, in the warm-up' : 'max latency';
+  // Under Kubernetes, the other figures are about API calls.
+  const label = `${summary.isApi ? 'slowest etcd request' : 'max latency'}${isInWarmUp ? ', in the warm-up' : ''}`;
   return { recording, row, label, text: durationText(endedUs[row]! - issuedUs[row]!) };
 });
 const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' : 'instead of'));

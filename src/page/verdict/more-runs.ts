@@ -15,25 +15,17 @@ import {
   alternativesOf,
   mostInformative,
 } from '../../explain/verdict/alternatives.js';
-import { CUT_SHORT, significanceText } from '../../explain/verdict/difference.js';
-import {
-  meansClause,
-  type PairedResult,
-  pairedResultOf,
-  pairsText,
-  RUNS_WITH_FAULTS,
-  SAME_RATIO,
-  sameClause,
-} from '../../explain/verdict/paired-result.js';
+import { CUT_SHORT } from '../../explain/verdict/difference.js';
+import { needsMoreRuns, pairedResultOf, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import type { MetricValue, RunResult } from '../../run/result.js';
-import { capital } from '../../words/list.js';
 import type { PlayableScenario } from '../known-runs.js';
 import { type PlayedRun, session, validScenario } from '../session.js';
 import { currentVerdict, plainVerdict } from '../shown-run.js';
 import { runCache, SimulationThread } from '../simulation-thread.js';
+import { type MeanAnswer, meanAnswerOf } from './headline.js';
 
 /** Number of runs behind the range, including the one on the page. */
 const RUNS = 20;
@@ -52,8 +44,8 @@ const thread = new SimulationThread();
 const range = ref('');
 /** What the most telling alternative would have given, in the metric of `plainVerdict`. */
 export const comparison = shallowRef<AlternativeComparison>();
-/** The headline if further pairs do not bear out the difference that the pinned run shows, and otherwise empty. */
-const correctedAnswer = ref('');
+/** The result of all pairs with the pinned run, which replaces that of the one pair on the page. */
+const meanAnswer = shallowRef<MeanAnswer>();
 
 /** The offer to add pairs to an undecided comparison. */
 interface Offer {
@@ -76,12 +68,11 @@ export const noOfferReason = computed((): string => {
   return session.errors.value.length > 0 ? 'More runs need valid YAML.' : '';
 });
 
-/** The headline, corrected by the replications so far, and the line below it, which gives their spread. */
-export const currentAnswer = computed((): { readonly answer: string; readonly range: string } => {
+/** The headline, the line below it, and for a comparison the two means once they are known. */
+export const currentAnswer = computed((): MeanAnswer => {
   const { answer = '', isDifference = false } = currentVerdict.value ?? {};
-  if (!isDifference) return { answer, range: range.value };
-  if (correctedAnswer.value) return { answer: correctedAnswer.value, range: range.value };
-  return { answer, range: range.value || 'in this one run; others may differ' };
+  if (!isDifference) return { answer, range: range.value, means: '' };
+  return meanAnswer.value ?? { answer, range: 'in this one run; others may differ', means: '' };
 });
 
 let current: MoreRuns | undefined;
@@ -100,7 +91,7 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
       stop();
       range.value = '';
       comparison.value = undefined;
-      correctedAnswer.value = '';
+      meanAnswer.value = undefined;
       showsUndecided.value = false;
       haveMorePairsFailed.value = false;
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
@@ -130,15 +121,6 @@ interface Stage {
 
 /** Runs the pairs of a stage, and shows their result. Resolves to true if that result is undecided. */
 type Comparing = (stage: Stage) => Promise<boolean>;
-
-/** The headline and the line below it, in place of what the one pair on the page suggests. */
-function correctionOf(result: PairedResult, figure: VerdictMetric): readonly [answer: string, range: string] {
-  const pairs = pairsText(result);
-  if (result.conclusion === 'undecided') return ['Undecided: the difference may be chance.', `${pairs} do not decide`];
-  if (result.conclusion === 'same')
-    return [`${capital(sameClause(figure))}.`, `within ${100 * SAME_RATIO} % in ${pairs}`];
-  return [`On average, ${meansClause(result, figure)}.`, `significant in ${pairs}`];
-}
 
 /** The background work for one displayed run. It ends early once it is no longer `current`. */
 class MoreRuns {
@@ -212,23 +194,19 @@ class MoreRuns {
     return this.results.map(({ metrics }) => exactValue(metrics[metric]));
   }
 
-  /** Finds out whether the run differs from the pinned run, and corrects the headline if its one pair is misleading. */
+  /** Finds out whether the run differs from the pinned run on average. */
   private async compareWithPinned(pinned: PlayedRun, figure: VerdictMetric, stage: Stage): Promise<boolean> {
     const found = await this.pairsWith(pinned.text, figure, stage.pairs);
     if (found === undefined) return false;
     if (found.isCutShort) {
-      correctedAnswer.value = CUT_SHORT.answer;
-      range.value = CUT_SHORT.reason;
+      meanAnswer.value = { answer: CUT_SHORT.answer, range: CUT_SHORT.reason, means: '' };
       showsUndecided.value = false;
       return false;
     }
     const result = pairedResultOf({ values: found.own, reference: found.others }, figure);
-    const isUndecided = result.conclusion === 'undecided';
+    const isUndecided = needsMoreRuns(result);
     if (!isUndecided && !stage.isFinal) return false;
-    const isBorneOut = result.conclusion === 'different' && result.isFirstTypical;
-    [correctedAnswer.value, range.value] = isBorneOut
-      ? ['', significanceText(found.own, found.others, figure)]
-      : correctionOf(result, figure);
+    meanAnswer.value = meanAnswerOf(result, figure, { run: this.run, pinned });
     showsUndecided.value = isUndecided;
     return isUndecided;
   }
@@ -248,7 +226,7 @@ class MoreRuns {
     }
     const best = mostInformative(comparisons);
     if (!this.isCurrent || best === undefined) return false;
-    const isUndecided = best.conclusion === 'undecided';
+    const isUndecided = needsMoreRuns(best);
     if (isFinal) this.alternatives = [best.alternative];
     if (isFinal || isUndecided) comparison.value = best;
     showsUndecided.value = isUndecided;

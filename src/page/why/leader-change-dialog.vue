@@ -3,7 +3,7 @@
 import { computed } from 'vue';
 import { leaderChange } from '../../explain/why/leader-change.js';
 import { session } from '../session.js';
-import { openedElection, runStory } from '../shown-run.js';
+import { openedElection, runStory, timeText } from '../shown-run.js';
 import WhyDialog from './why-dialog.vue';
 
 const startUs = computed(() => session.run.value!.recording.startUs);
@@ -23,7 +23,7 @@ const change = computed(() => {
   >
     <ol>
       <li v-for="(cause, i) in change.causes" :key="i">
-        <time>{{ ((cause.atUs - startUs) / 1e6).toFixed(2) }} s</time>
+        <time>{{ timeText((cause.atUs - startUs) / 1e6) }}</time>
         <span>{{ cause.text }}</span>
       </li>
     </ol>

@@ -8,7 +8,7 @@ import { lastIndexUntil } from '../../run/recording/lookup.js';
 import { unbroken } from '../../words/number.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { openElection, runStory } from '../shown-run.js';
+import { openElection, runStory, timeText } from '../shown-run.js';
 
 /** The list has two events before the current one, the current one, and the next. */
 const BEFORE = 2;
@@ -35,7 +35,7 @@ const shown = computed(() =>
         :title="text"
         @click="player.seek(atUs)"
       >
-        <time>{{ ((atUs - startUs) / 1e6).toFixed(2) }} s</time>
+        <time>{{ timeText((atUs - startUs) / 1e6) }}</time>
         <span>{{ unbroken(text) }}</span>
       </button>
       <button

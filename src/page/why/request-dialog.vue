@@ -1,19 +1,19 @@
 <!--
   Explains the latency of the request that the user selected, as a waterfall chart: one row per stage of the request, with
-  its duration and the typical duration of that stage. The request may belong to the *pinned* run, which the current run is compared
+  its duration and the duration of that stage without faults. The request may belong to the *pinned* run, which the current run is compared
   with. The cluster plays only the current run, so such a request cannot be watched.
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { requestStory } from '../../explain/why/request-story.js';
-import { routesOf } from '../../explain/why/routes.js';
 import { durationText } from '../../words/duration.js';
 import { followMessages } from '../cluster/view.js';
 import { memberColor } from '../member-color.js';
 import { isPlayground, place } from '../navigation/place.js';
 import { session } from '../session.js';
-import { openedRequest, runRoutes } from '../shown-run.js';
+import { openedRequest } from '../shown-run.js';
 import { showsStory } from '../story/full-screen.js';
+import { usualRun } from './usual-run.js';
 import WhyDialog from './why-dialog.vue';
 
 const isOfCurrentRun = computed(() => openedRequest.value?.recording === session.run.value?.recording);
@@ -22,7 +22,7 @@ const hasClusterCard = computed(() => isPlayground(place.value) && !showsStory.v
 const story = computed(() => {
   if (openedRequest.value === undefined) return undefined;
   const { recording, row } = openedRequest.value;
-  return requestStory(recording, isOfCurrentRun.value ? runRoutes.value : routesOf(recording), row);
+  return requestStory(recording, row, usualRun.value);
 });
 
 // The dialog belongs to no single view, so it has to close itself when the user goes elsewhere.
@@ -52,7 +52,7 @@ function seeMessages(): void {
           <td></td>
           <td></td>
           <th scope="col">took</th>
-          <th scope="col">typical</th>
+          <th scope="col" title="The median request of this kind, in the same run without faults">normal</th>
         </tr>
       </thead>
       <tbody>

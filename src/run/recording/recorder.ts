@@ -8,9 +8,11 @@
  */
 
 import type { Outcome, RequestEvent } from '../../model/api/index.js';
+import type { ServerStage } from '../../model/api/request.js';
 import type { DiskEvent, MessageEvent, RoleEvent, StepEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
 import { requestKindOf } from '../summary/summarizer.js';
+import { type AttemptColumn, AttemptRecorder } from './attempts.js';
 import {
   DISK_COLUMNS,
   type DiskColumn,
@@ -35,12 +37,20 @@ interface ProposalData {
   readonly sequence: number;
 }
 
+const STAGE_COLUMNS: Readonly<Record<ServerStage['kind'], AttemptColumn>> = {
+  'request-received': 'receivedUs',
+  'request-begun': 'begunUs',
+  'request-proposed': 'proposedUs',
+  'request-executed': 'executedUs',
+};
+
 /** Records the observable events of a run. Create it before the run begins. */
 export class Recorder {
   private readonly members: readonly string[];
   private readonly memberIndexes: ReadonlyMap<string, number>;
   private readonly states: readonly StateRecorder[];
   private readonly requests = new GrowingColumns<RequestColumn>(REQUEST_COLUMNS);
+  private readonly attempts = new AttemptRecorder(this.requests);
   private readonly messages = new GrowingColumns<MessageColumn>(MESSAGE_COLUMNS);
   private readonly disks = new GrowingColumns<DiskColumn>(DISK_COLUMNS);
   private readonly clients = new StringTable();
@@ -163,9 +173,12 @@ export class Recorder {
         break;
       case 'entries-stored':
         state.stored.set(atUs, event.entries.at(-1)!.index);
+        for (const entry of event.entries) state.logTerms.add(atUs, entry);
         break;
       case 'snapshot-stored':
         state.stored.set(atUs, event.index);
+        state.logTerms.add(atUs, { index: 0, term: 0 });
+        state.logTerms.add(atUs, event);
         break;
       case 'committed':
         state.committed.set(atUs, event.index);
@@ -246,29 +259,17 @@ export class Recorder {
     // Calls are numbered from 1 in the order in which they are made.
     const row = id - 1;
     const { columns } = this.requests;
-    switch (kind) {
-      case 'request-sent':
-        columns.sentUs[row] = atUs;
-        columns.member[row] = this.memberIndexes.get(event.to)!;
-        columns.attempts[row]! += 1;
-        break;
-      case 'request-received':
-        columns.receivedUs[row] = atUs;
-        break;
-      case 'request-begun':
-        columns.begunUs[row] = atUs;
-        break;
-      case 'request-proposed':
-        columns.proposedUs[row] = atUs;
-        this.proposals.set(`${this.memberIndexes.get(event.member)! + 1} ${event.sequence}`, row);
-        break;
-      case 'request-executed':
-        columns.executedUs[row] = atUs;
-        break;
-      case 'request-ended':
-        columns.endedUs[row] = atUs;
-        columns.error[row] = this.errorOf(event.outcome);
-        break;
+    if (kind === 'request-sent') {
+      this.attempts.sent(row, this.memberIndexes.get(event.to)!, atUs);
+    } else if (kind === 'request-ended') {
+      const { outcome } = event;
+      this.attempts.ended(row, outcome.kind === 'error' ? undefined : this.memberIndexes.get(outcome.header.member));
+      columns.endedUs[row] = atUs;
+      columns.error[row] = this.errorOf(outcome);
+    } else {
+      const member = this.memberIndexes.get(event.member)!;
+      this.attempts.reached(row, STAGE_COLUMNS[kind], { member, atUs });
+      if (kind === 'request-proposed') this.proposals.set(`${member + 1} ${event.sequence}`, row);
     }
   };
 
@@ -300,10 +301,42 @@ class StepRecorder {
   }
 }
 
-const FIELDS = ['role', 'term', 'leader', 'vote', 'stored', 'committed', 'applied', 'cpu', 'timerEnd'] as const;
+/** The terms of a member's stored entries. Only an entry whose term differs from that of the last one gets a row. */
+class LogTermRecorder {
+  private readonly table = new GrowingColumns<'atUs' | 'index' | 'term'>(['atUs', 'index', 'term']);
+  private lastTerm = Number.NaN;
+
+  add(atUs: number, { index, term }: { readonly index: number; readonly term: number }): void {
+    if (term === this.lastTerm) return;
+    this.lastTerm = term;
+    const row = this.table.add();
+    const { columns } = this.table;
+    columns.atUs[row] = atUs;
+    columns.index[row] = index;
+    columns.term[row] = term;
+  }
+
+  finished(): MemberStates['logTerms'] {
+    return this.table.finished();
+  }
+}
+
+const FIELDS = [
+  'logTerms',
+  'role',
+  'term',
+  'leader',
+  'vote',
+  'stored',
+  'committed',
+  'applied',
+  'cpu',
+  'timerEnd',
+] as const;
 
 /** The states of one member. */
-class StateRecorder implements Record<keyof MemberStates, StepRecorder> {
+class StateRecorder implements Record<keyof MemberStates, StepRecorder | LogTermRecorder> {
+  readonly logTerms = new LogTermRecorder();
   readonly role = new StepRecorder();
   readonly term = new StepRecorder();
   readonly leader = new StepRecorder();

@@ -56,11 +56,13 @@ export interface MemberStates {
   readonly cpu: Steps;
   /** When it will stand for election unless it hears something first; 0 if its election timer does not run. */
   readonly timerEnd: Steps;
+  /** From `atUs` on, its stored entries from `index` on have this term, or 0 if that is unknown. A later row takes precedence. */
+  readonly logTerms: Columns<'atUs' | 'index' | 'term'>;
 }
 
 export const REQUEST_COLUMNS = [
   'issuedUs',
-  /** When the balancer chose the member, for the last attempt. */
+  /** When the balancer chose the member. This and the next times are those of the attempt that decided the outcome, usually the last. */
   'sentUs',
   'receivedUs',
   /** When the member began to handle the request, after its wait for the CPU. */
@@ -69,8 +71,13 @@ export const REQUEST_COLUMNS = [
   'executedUs',
   'endedUs',
   'attempts',
-  /** The member of the last attempt. */
+  /** The member of that attempt. */
   'member',
+  /** The longest attempt before it: its member, and when it was sent, was received, and failed or was given up. */
+  'earlierMember',
+  'earlierSentUs',
+  'earlierReceivedUs',
+  'earlierEndedUs',
   /** Index into `clients`. */
   'client',
   /** Index into `kinds`. */

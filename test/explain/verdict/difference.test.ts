@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { distanceChange } from '../../../src/explain/sentence/comparison.js';
-import { differenceVerdict, significanceText } from '../../../src/explain/verdict/difference.js';
+import { differenceVerdict } from '../../../src/explain/verdict/difference.js';
 import { durationText } from '../../../src/words/duration.js';
 import { recorded } from '../../page/recorded.js';
 
@@ -32,14 +32,4 @@ describe('the verdict on a change', () => {
   test('says so if there is no difference', () => {
     expect(differenceVerdict(near!, near!)!.answer).toBe('The change makes no difference.');
   });
-});
-
-test('a difference is significant only if it is consistent across pairs of runs', () => {
-  const figure = { metric: 'total', unit: 'time' } as const;
-  expect(significanceText([20, 21, 22, 20, 21], [10, 10, 11, 10, 10], figure)).toMatch(
-    /^significant: .*five pairs of runs$/,
-  );
-  expect(significanceText([10, 12, 9, 11, 8], [11, 10, 10, 9, 11], figure)).toMatch(
-    /^no significant difference in five pairs/,
-  );
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { requestStory } from '../../../src/explain/why/request-story.js';
-import { routesOf, slowestRequest } from '../../../src/explain/why/routes.js';
+import { slowestRequest } from '../../../src/run/recording/counted.js';
 import { recorded } from '../../page/recorded.js';
 
 const WRITES = `
@@ -58,5 +58,5 @@ test.each([
   ],
 ])('the explanation of the slowest request identifies %s', (_, settings, faults, reason) => {
   const { recording } = recorded(WRITES, { ...settings, faults: `[${faults}]` });
-  expect(requestStory(recording, routesOf(recording), slowestRequest(recording)!).reason).toMatch(reason);
+  expect(requestStory(recording, slowestRequest(recording)!, undefined).reason).toMatch(reason);
 });

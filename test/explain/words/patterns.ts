@@ -4,7 +4,7 @@ import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
 import { comparisonText } from '../../../src/explain/verdict/alternatives.js';
 import type { VerdictMetric } from '../../../src/explain/verdict/answer.js';
 import { differenceText } from '../../../src/explain/verdict/difference.js';
-import type { PairedResult } from '../../../src/explain/verdict/paired-result.js';
+import { pairedResultOf } from '../../../src/explain/verdict/paired-result.js';
 import { rangeText } from '../../../src/explain/verdict/range.js';
 import { amountClause, missingClause } from '../../../src/explain/words/damage-words.js';
 import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
@@ -118,19 +118,24 @@ function comparisonParagraphs(): readonly string[] {
     { metric: 'throughput', unit: 'rate' },
     { metric: 'api_calls_failed', unit: 'count' },
   ] as const;
-  const typical = { conclusion: 'different', pairs: 5, mean: 28.4, referenceMean: 40, isFirstTypical: true } as const;
-  const instead = (value: number, figure: VerdictMetric, result: Partial<PairedResult> = {}): string =>
-    `With pick leader${comparisonText({ ...typical, value, ...result }, figure)}`;
-  const results = [{}, { isFirstTypical: false }, { conclusion: 'same' }, { conclusion: 'undecided' }] as const;
+  const reference = [40, 41, 39];
+  const samples = [
+    [28, 30, 27],
+    [40, 41, 39],
+    [40.01, 41.02, 39.01],
+    [20, 60, 45],
+  ];
+  const instead = (values: readonly number[], figure: VerdictMetric): string =>
+    `With pick leader${comparisonText(pairedResultOf({ values, reference }, figure))}`;
   return [
     paragraph('a change', [
       ...[-31, -1, 1, 2].map((difference) => differenceText(difference, errors, 'The change')),
       ...figures.map((figure) => differenceText(31, figure, '30 ms more one-way delay')),
     ]),
-    paragraph('an alternative', [
-      ...COUNTS.map((value) => instead(value, errors)),
-      ...figures.flatMap((figure) => results.map((result) => instead(31, figure, result))),
-    ]),
+    paragraph(
+      'an alternative',
+      figures.flatMap((figure) => samples.map((values) => instead(values, figure))),
+    ),
     paragraph(
       'more runs',
       [[undefined], [undefined, undefined], [3, undefined], [3, 3], [1, 2, 31]].map((values) =>

@@ -8,6 +8,7 @@ import { faultStretches, lengthSec, secondsAt } from '../../../src/page/charts/t
 import { usualWays } from '../../../src/page/charts/usual-steps.js';
 import { QUESTIONS } from '../../../src/page/lessons/questions.js';
 import { simulate } from '../../../src/page/simulate.js';
+import { countedIn } from '../../../src/run/recording/counted.js';
 import type { Recording } from '../../../src/run/recording/recording.js';
 
 function played(text: string) {
@@ -27,20 +28,21 @@ describe('the dots of the latency chart', () => {
   const area = { width: 60, height: 20, endSec: lengthSec(crash.recording), limitMs: 200 };
   const dots = visibleRequests(crash.recording, area);
   const { issuedUs, endedUs, member } = crash.recording.requests.columns;
+  const isCounted = countedIn(crash.recording);
   const placeOf = (row: number) => ({
     x: (secondsAt(crash.recording, issuedUs[row]!) / area.endSec) * area.width,
     y: (Math.min((endedUs[row]! - issuedUs[row]!) / 1000, area.limitMs) / area.limitMs) * area.height,
   });
 
   test('represent all completed requests with fewer than half as many dots', () => {
-    const ended = endedUs.filter((us) => !Number.isNaN(us)).length;
+    const ended = endedUs.filter((us, row) => isCounted(row) && !Number.isNaN(us)).length;
     expect(dots.length).toBeLessThan(ended / 2);
     expect(sumOf(dots.map(({ count }) => count))).toBe(ended);
   });
 
   test('cover every request to within one pixel, in the colour of its member', () => {
     const lonely = Array.from(issuedUs.keys()).filter((row) => {
-      if (Number.isNaN(endedUs[row]!)) return false;
+      if (!isCounted(row) || Number.isNaN(endedUs[row]!)) return false;
       const { x, y } = placeOf(row);
       return !dots.some((dot) => {
         const place = placeOf(dot.row);

@@ -2,7 +2,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { requestStory } from '../../../src/explain/why/request-story.js';
-import { routesOf, slowestRequest } from '../../../src/explain/why/routes.js';
+import { routesOf } from '../../../src/explain/why/routes.js';
+import { slowestRequest } from '../../../src/run/recording/counted.js';
 import type { Recording } from '../../../src/run/recording/recording.js';
 import { stagesOf } from '../../../src/run/recording/stages.js';
 import { SHIPPED } from '../../explain/sentence/shipped.js';
@@ -44,7 +45,7 @@ describe('the stages of a request', () => {
         expect(brokenRows(recording)).toEqual([]);
         const slowest = slowestRequest(recording);
         if (slowest === undefined) return;
-        const { title, reason } = requestStory(recording, routesOf(recording), slowest);
+        const { title, reason } = requestStory(recording, slowest, { recording, routes: routesOf(recording) });
         expect(`${title} ${reason}`).not.toMatch(/NaN|undefined|Infinity/);
       }),
       { seed, numRuns: 25 },
@@ -67,7 +68,7 @@ describe('the stages of a request', () => {
 
   test('show that a write was forwarded to a dead leader', () => {
     const { recording } = recorded(SHIPPED.get('leader-crash')!);
-    const story = requestStory(recording, routesOf(recording), slowestRequest(recording)!);
+    const story = requestStory(recording, slowestRequest(recording)!, { recording, routes: routesOf(recording) });
     expect(story.title).toBe('A write through m3 got no response for 7 s.');
     expect(story.reason).toContain('m3 passed it on to m1, which was dead.');
   });
