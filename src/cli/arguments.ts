@@ -3,6 +3,7 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { SweepAxis } from '../scenario/config.js';
 import type { Setting } from '../scenario/settings.js';
+import { MAX_AXIS_VALUES } from '../scenario/sweep/declaration.js';
 
 /** `path=value`, repeatable. */
 export function collectSetting(text: string, previous: readonly Setting[] = []): readonly Setting[] {
@@ -15,6 +16,8 @@ export function collectAxis(text: string, previous: readonly SweepAxis[] = []): 
   const [path, list] = splitAtEquals(text, 'path=v1,v2,..., as in --vary "client.balancer=round-robin,pick-leader"');
   const values = splitAtCommas(list);
   if (values.some((value) => value === '')) throw new InvalidArgumentError('A value between the commas is empty.');
+  if (values.length > MAX_AXIS_VALUES)
+    throw new InvalidArgumentError(`Expected at most ${MAX_AXIS_VALUES} values, found ${values.length}.`);
   if (previous.some((axis) => axis.path === path)) throw new InvalidArgumentError(`${path} is varied twice.`);
   return [...previous, { path, values }];
 }

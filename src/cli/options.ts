@@ -137,3 +137,9 @@ export const expectOption = (example = 'put_latency_p99 < 100ms') =>
 
 export const junitOption = () =>
   new Option('--junit <file>', 'writes the assertions as a JUnit report, for CI (example: --junit assertions.xml)');
+
+export const runPlugInsOption = () =>
+  new Option(
+    '--run-plug-ins',
+    'allows the plug-ins of a manifest.json to run, with your privileges; default: refuses them',
+  );

@@ -387,7 +387,7 @@ async function writeJunit(
   unjudged: readonly SkippedCheck[],
 ): Promise<void> {
   await writeSingleFile(JUNIT_FILE, file, await junitOf(scenarios, unjudged));
-  printStderr(`written: ${file}`);
+  if (file !== '-') printStderr(`written: ${file}`);
   if (outcomesOf(scenarios).length === 0) {
     printStderr('warning: there are no assertions, so nothing was checked; add one with --expect');
   }

@@ -69,6 +69,8 @@ interface Flags {
 export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.valid)): Promise<Repetition> {
   const { invocation } = run.valid;
   if (invocation === undefined) return { missing: "this sweep has no machine.json that names the scenario's file" };
+  if (run.source.locatePlugIn)
+    return { missing: "a manifest stands for the scenario's file; give that file to get a command" };
   const source = unchangedScenario(invocation.scenario, run.source.text);
   const changed = source === undefined ? invocation.scenario : files.changedFile?.(source);
   if (source === undefined || changed !== undefined) return { missing: unavailableText(changed!) };

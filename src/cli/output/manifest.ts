@@ -1,8 +1,10 @@
 /* The two files that describe a folder of results: `manifest.json`, which is reproducible, and `machine.json`, which is not. */
 
 import { availableParallelism } from 'node:os';
+import { fingerprint } from '../../host/files/fingerprints.js';
 import { toJson } from '../../report/json.js';
 import { commit, version } from '../package-info.js';
+import type { RecordedCommand } from '../repeating/recorded-command.js';
 import { hideSecrets } from '../secrets.js';
 
 /** The version of each format in which commands write results into a folder. docs/reference/files.md lists all formats. */
@@ -26,6 +28,18 @@ type Kind = keyof typeof FORMAT_VERSIONS;
 /** The content of `manifest.json`: the folder's format, and everything needed to reproduce its results. */
 export function manifestJson(kind: Kind, content: object): string {
   return toJson(withFormat(kind, content));
+}
+
+/** Adds to a manifest's first entry the command that repeats it. `compare` has several entries, and other commands have one. */
+export function withCommand(entries: readonly object[], command: RecordedCommand | undefined): readonly object[] {
+  const [first, ...others] = entries;
+  return [{ ...first, command: command && { ...command, checksum: settingsFingerprint(entries) } }, ...others];
+}
+
+/** Shows whether the settings in a manifest have been edited. Its command would ignore such an edit. */
+export function settingsFingerprint(entries: readonly object[]): string {
+  const keys = ['scenario', 'seed', 'replication', 'replications', 'axes', 'where', 'until'];
+  return fingerprint(toJson(entries.map((entry) => keys.map((key) => Reflect.get(entry, key) ?? null))));
 }
 
 /** Whether a stored format, such as `etcdsim-run-3`, is newer than this release knows. */

@@ -63,8 +63,9 @@ export async function checkWritable(flag: string, path: string, out?: string): P
   await checkNotHeld(path);
 }
 
-/** Whether a path leads to stdout, which then holds nothing else. */
+/** Whether a path is `-` or leads to stdout. */
 export async function isStdout(path: string | undefined): Promise<boolean> {
+  if (path === '-') return true;
   if (path === undefined || (await statIfExists(path)) === undefined) return false;
   return ownDescriptor(await realTarget(path)) === 1;
 }

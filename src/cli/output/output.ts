@@ -17,6 +17,7 @@ export class ReaderGone extends Error {
  * @throws ReaderGone, or an error with the path `stdout` (a full disk)
  */
 export async function print(text: string, { isFile = false } = {}): Promise<void> {
+  if (stdoutOption !== undefined && !isFile) return;
   if (process.stdout.destroyed) throw new ReaderGone();
   const clean = isFile ? text : cleanText(text, { keepColors: wantsColor() });
   await new Promise<void>((resolve, reject) => {
@@ -26,6 +27,13 @@ export async function print(text: string, { isFile = false } = {}): Promise<void
       else reject(Object.assign(error, { path: 'stdout' }));
     });
   });
+}
+
+/** The option whose file goes to stdout, such as `--junit -`. Nothing else is printed there then. */
+export let stdoutOption: string | undefined;
+
+export function setStdoutOption(option: string | undefined): void {
+  stdoutOption = option;
 }
 
 /** Prints text for people on stdout. */

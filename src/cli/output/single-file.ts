@@ -8,7 +8,8 @@
  * - Any other file is *foreign*, and is refused before the command does any work. This protects the command's inputs too, since no
  *   command reads the kind of file that it writes.
  *
- * Pipes, devices and file descriptors hold nothing that could be lost, and are never read.
+ * Pipes, devices and file descriptors hold nothing that could be lost, and are never read. The path `-` means stdout. If a file goes
+ * there, nothing else does.
  */
 
 import { createHash } from 'node:crypto';
@@ -16,8 +17,9 @@ import { createReadStream } from 'node:fs';
 import { access, constants, readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { UsageError } from '../failure.js';
-import { checkWritable } from './out-files.js';
+import { checkWritable, isStdout } from './out-files.js';
 import type { FileContent } from './out-stream.js';
+import { print, setStdoutOption, stdoutOption } from './output.js';
 import { isReplaceable, statIfExists, withPathInError, writeWhole } from './whole-file.js';
 
 /** What one option writes, and how to recognise it. */
@@ -36,7 +38,7 @@ export interface FileKind {
 export const JUNIT_FILE: FileKind = {
   flag: '--junit',
   what: 'a JUnit report',
-  start: /^<\?xml [^>]*>\s*<testsuites name="etcdsim" /,
+  start: /^\s*(?:<\?xml [^>]*>\s*)?<testsuites name="etcdsim" /,
 };
 
 /**
@@ -46,6 +48,13 @@ export const JUNIT_FILE: FileKind = {
  */
 export async function checkSingleFile(kind: FileKind, path: string | undefined, out?: string): Promise<void> {
   if (path === undefined) return;
+  if (await isStdout(path)) {
+    const option = `${kind.flag} ${path}`;
+    if ((stdoutOption ?? option) !== option)
+      throw new UsageError(`${option} and ${stdoutOption}: expected only one of them`, 'name a file for the other');
+    setStdoutOption(option);
+    return;
+  }
   await checkWritable(kind.flag, path, out);
   const state = await stateOf(kind, path);
   if (state === 'foreign') {
@@ -60,6 +69,11 @@ export async function checkSingleFile(kind: FileKind, path: string | undefined, 
 
 /** Writes the file. A foreign file that has appeared since `checkSingleFile` is kept, so that the work is not lost either. */
 export async function writeSingleFile(kind: FileKind, path: string, content: FileContent): Promise<void> {
+  if (path === '-') {
+    for (const piece of typeof content === 'string' ? [content] : content)
+      await print(piece as string, { isFile: true });
+    return;
+  }
   const state = await stateOf(kind, path);
   if (state === 'foreign' || (state === 'edited' && !isRepeatedBy(await readFile(path, 'utf8'), content))) {
     const { keep } = await import('./out-folder/replace-results.js');

@@ -49,6 +49,7 @@ async function write(path: string, content: FileContent): Promise<void> {
 
 /** Whether a second write would replace the content of the first. A device or a pipe would receive both. */
 export async function isReplaceable(path: string): Promise<boolean> {
+  if (path === '-') return false;
   const target = await withPathInError(path, realTarget(path));
   return ownDescriptor(target) === undefined && ((await statIfExists(target))?.isFile() ?? true);
 }

@@ -16,6 +16,7 @@ import {
   jobsOption,
   junitOption,
   outOption,
+  runPlugInsOption,
   samplesOption,
   seedOption,
   setOption,
@@ -54,7 +55,10 @@ const USUAL_DRILLS = ['leader-dies', 'zone-gone', 'two-members-down'];
 export const compareCommand = () =>
   newCommand('compare')
     .description('Compares designs, balancers or the values of any axis, and says which is better and by how much.')
-    .argument('<scenario...>', 'files, or names of built-in scenarios (example: balancers)')
+    .argument(
+      '<scenario...>',
+      'files, names of built-in scenarios, or the manifest.json of earlier results (example: balancers)',
+    )
     .option('--axis <path>', 'the axis to compare (example: --axis network.members.egress.delay)', BALANCER_AXIS)
     .option(
       '--baseline <value>',
@@ -85,6 +89,7 @@ export const compareCommand = () =>
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())
+    .addOption(runPlugInsOption())
     .addOption(formatOption())
     .addOption(
       outOption('summary.md and .svg, differences.csv and .txt, paper.svg and (for an axis) one figure per metric'),

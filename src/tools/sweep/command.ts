@@ -11,6 +11,7 @@ import {
   jobsOption,
   junitOption,
   outOption,
+  runPlugInsOption,
   samplesOption,
   seedOption,
   setOption,
@@ -39,7 +40,10 @@ export const sweepCommand = () =>
     .description(
       'Runs a scenario for every combination of axis values (a cell), and prints means with confidence intervals.',
     )
-    .argument('<scenario>', 'a file, or the name of a built-in scenario (example: thesis-init-time)')
+    .argument(
+      '<scenario>',
+      'a file, the name of a built-in scenario, or the manifest.json of earlier results (example: thesis-init-time)',
+    )
     .optionsGroup('What to run:')
     .addOption(varyOption())
     .addOption(setOption())
@@ -82,6 +86,7 @@ export const sweepCommand = () =>
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())
+    .addOption(runPlugInsOption())
     .optionsGroup('Large sweeps:')
     .addOption(jobsOption())
     .option('--resume', 'resumes from the finished runs in --out, if there are any; default: starts from scratch')

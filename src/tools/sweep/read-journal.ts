@@ -8,6 +8,7 @@ import { createReadStream } from 'node:fs';
 import type { CellResult } from '../../analysis/judging/cell.js';
 import { UsageError } from '../../cli/failure.js';
 import { isNewerFormat } from '../../cli/output/manifest.js';
+import { commandShape } from '../../cli/repeating/recorded-command.js';
 import { count, fitting, isObject, list, object, text } from '../../engine/shape.js';
 import { fromFirstFormat, withStoredVerdict } from '../../migrations/journal.js';
 import { areStartConditions } from '../../run/start-conditions.js';
@@ -87,7 +88,14 @@ const identityFields = { version: text, seed: text, replications: count, axes, s
 const identityShape = object(identityFields);
 const plugIn = object({ kind: text, file: text, name: text, options: anObject });
 const settings = list(object({ path: text, value: text }));
-const source = object({ text, set: settings, vary: axes, plugIns: list(plugIn), files: anObject });
+const source = object({
+  text,
+  set: settings,
+  vary: axes,
+  plugIns: list(plugIn),
+  files: anObject,
+  'command?': commandShape,
+});
 const origin = object({ build: text, inputs: list(object({ name: text, fingerprint: text })), unknown: list(text) });
 const headerShape = object({ ...identityFields, source, 'origin?': origin });
 

@@ -1,0 +1,88 @@
+/*
+ * The `command` of a manifest: what `run`, `sweep` and `compare` were given, so that the manifest alone can repeat them.
+ *
+ * It has the scenarios' text, the hashes of the files that they name, and the options that shape the results. Options are kept as typed,
+ * in the form `--metrics=put_*`, and the command's own parser reads them again. Options that only say where the results go, or how
+ * fast they are computed, are left out. So a manifest can never make etcdsim write anywhere.
+ */
+
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { fitting, list, object, type Shaped, text, words } from '../../engine/shape.js';
+
+/** The options that decide how a sweep's runs are shown. `merge` has them too. */
+export const VIEW_OPTIONS: readonly string[] = [
+  ...['metrics', 'baseline', 'x', 'series', 'panels', 'log', 'heat-map', 'dots', 'no-dots', 'cdf'],
+  ...['title', 'x-label', 'y-label'],
+];
+
+/** All options that shape results, in the order in which a manifest lists them. */
+const SHAPING_OPTIONS: readonly string[] = [
+  ...['set', 'vary', 'where', 'samples', 'replications', 'replication', 'until', 'seed'],
+  ...['balancer', 'variant', 'workload', 'fault', 'invariant'],
+  ...['axis', 'drills', 'failure-rate', 'expect', 'breakdown', 'requests'],
+  ...VIEW_OPTIONS,
+];
+
+const shapingOption = fitting<string>('an option that shapes the results', (typed) =>
+  SHAPING_OPTIONS.includes(optionName(String(typed))),
+);
+
+export const commandShape = object({
+  options: list(shapingOption),
+  scenarios: list(object({ name: text, text })),
+  // The recordings and classifiers.
+  files: list(object({ path: text, holds: words(['recording', 'classifier']), fingerprint: text })),
+  // For each plug-in, its own file and then all files that it imports.
+  plugIns: list(list(object({ name: text, fingerprint: text }))),
+  // Of the manifest's other fields. A journal's copy of the command has none.
+  'checksum?': text,
+});
+
+export type RecordedCommand = Shaped<typeof commandShape>;
+export type RecordedFile = RecordedCommand['files'][number];
+
+const typedByCommand = new WeakMap<object, string[]>();
+
+/** Makes a command remember the options that shape its results, as they were typed. */
+export function remembersOptions<Of extends CommandUnknownOpts>(command: Of): Of {
+  const typed: string[] = [];
+  typedByCommand.set(command, typed);
+  for (const name of SHAPING_OPTIONS) {
+    command.on(`option:${name}`, (value?: string | null) =>
+      typed.push(value == null ? `--${name}` : `--${name}=${value}`),
+    );
+  }
+  return command;
+}
+
+export const typedOptionsOf = (command: object): readonly string[] => typedByCommand.get(command) ?? [];
+
+/** `--metrics=put_*` gives `metrics`. */
+export const optionName = (typed: string): string => /^--([\w-]*)/.exec(typed)?.[1] ?? '';
+
+/** The recorded options together with the given ones. A given option replaces the recorded one, unless both can apply. */
+export function combinedOptions(recorded: readonly string[], given: readonly string[]): readonly string[] {
+  const replaced = new Set(given.flatMap(claimsOf));
+  const kept = recorded.filter((typed) => !claimsOf(typed).some((claim) => replaced.has(claim)));
+  const rankOf = (typed: string): number => SHAPING_OPTIONS.indexOf(optionName(typed));
+  return [...kept, ...given].sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** What an option decides. Two options with a claim in common cannot both apply. */
+function claimsOf(typed: string): readonly string[] {
+  const name = optionName(typed);
+  const [, value = ''] = typed.split('=');
+  if (['set', 'vary'].includes(name)) return [`the setting ${value.trim()}`];
+  if (['where', 'until', 'expect', 'fault', 'invariant', 'failure-rate'].includes(name)) return [typed];
+  // An axis has only one place in a figure.
+  if (['x', 'series', 'panels'].includes(name)) return [name, `the place of ${value}`];
+  return [name.replace(/^no-/, '')];
+}
+
+/** The values of typed options, as `command` reads them. It must not have read anything yet. */
+export function valuesOf(typed: readonly string[], command: CommandUnknownOpts): object {
+  command.parseOptions([...typed]);
+  return Object.fromEntries(
+    Object.entries(command.opts()).filter(([key]) => command.getOptionValueSource(key) !== 'default'),
+  );
+}
