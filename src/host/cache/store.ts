@@ -13,6 +13,8 @@
  *
  * No library fits. cacache has no size limit and cannot be used from a synchronous function; LMDB needs a native module,
  * and SQLite's locks are unreliable on the network file systems of compute clusters.
+ *
+ * Machines that share a store over NFS may lose track of its size.
  */
 
 import { createHash, randomUUID } from 'node:crypto';

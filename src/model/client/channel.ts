@@ -4,6 +4,9 @@
  * A *policy* is a load balancer. Its *picker* chooses a subconnection (gRPC: SubConn) for each call, which is then *placed*.
  * The policy's *memory* is its state for this channel, which outlives pickers. A *poll* is a status or health request of the
  * policy itself. A channel belongs to one client, or to a local *proxy* that several clients share.
+ *
+ * A call does not fail just because there is no connection. It waits until a subconnection is ready or its deadline passes. A call
+ * that fails with Unavailable may therefore have been executed.
  */
 
 import { CLIENT_ERRORS, isMutation, type Outcome, type Request } from '../api/index.js';

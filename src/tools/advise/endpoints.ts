@@ -3,6 +3,9 @@
  *
  * The voters are ranked by a cost, such as distance, and each clear gap in the ranking gives one list. For example, distances
  * of 2, 2 and 40 ms give the first two voters, and all three.
+ *
+ * If the cluster spans several zones, a list keeps members in at least two. No list depends on who leads now, since it must still be
+ * suitable after the next election.
  */
 
 import { meanUs } from '../../engine/index.js';

@@ -4,6 +4,9 @@
  * The procedure is written as faults into a *document* (a scenario's parsed YAML), and run with several seeds. A run is *safe*
  * if the procedure finishes, no restart costs more than two election timeouts without a leader, and the last leader has led for
  * at least that long. `today` is the scenario before the change.
+ *
+ * Members restart one at a time, the leader last. Timeouts may need two such rounds. All members restart at once if there are fewer
+ * than three voters, or if the leader is unstable and no rolling restart is safe.
  */
 
 import { max } from 'd3-array';

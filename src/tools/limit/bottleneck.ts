@@ -4,6 +4,9 @@
  * A *relief* gives the cluster much more of one resource, such as CPU or quota. That resource is the *bottleneck* if the
  * scenario then passes. *Strain* is the highest ratio of a metric to its assertion's threshold: 1.5 for a p99 of 300 ms against
  * `< 200ms`. *Fresh* seeds are those that the search has not used.
+ *
+ * The relief that helped most is repeated three to eight times with fresh seeds. All must pass, and the gain must be significant and
+ * at least 10 %, unless the failing run already showed that the resource was exhausted.
  */
 
 import {

@@ -1,6 +1,10 @@
 /*
  * Simulates thousands of Raft elections without the rest of etcd, to compare their durations with those published for Raft: in
  * its paper (the suite `raft-paper`), and by Ongaro's simulator AvailSim (`availsim`). The *clock* times one election.
+ *
+ * LogCabin's order of writes and timers follows RaftConsensus.cc: a candidate writes once before it asks for votes, a voter twice
+ * before it responds, and neither does anything else meanwhile. Its minimum and maximum fsync times are calibrated together, against
+ * three curves of the Raft paper.
  */
 
 import { Cpu, Program, Simulator } from '../../engine/index.js';

@@ -3,6 +3,9 @@
  *
  * The users create pods and jobs at fixed rates (*churn*), and start to do so with the lead-in, whose length depends on etcd's latency.
  * If the run began as soon as the lead-in ended, one design would create a Deployment just before a fault and another just after it.
+ *
+ * No timer's phase may depend on the design, or it could decide a comparison. The timers of kubelets and controllers begin at random
+ * phases.
  */
 
 import { type OptionValues, type Process, sleep } from '../../../engine/index.js';

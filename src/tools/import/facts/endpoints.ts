@@ -3,6 +3,8 @@
  * members would hide that a short list is a single point of failure. For where the API servers run, see topology.ts.
  *
  * leader-proxy is this project's sidecar that routes requests to the leader. `read` and `assumed` note how a value is known.
+ *
+ * A single address that is no member's is taken for a Service in front of all members, and a Unix socket for leader-proxy.
  */
 
 import { listed } from '../../../words/list.js';

@@ -2,6 +2,9 @@
  * Finds out whether an imported cluster is `stacked` (API servers run on the members' machines) or `external`, in kubeadm's terms.
  * A *source* is an imported file, and `read` and `derived` note how a value is known.
  * A *setup* holds the flags with which one etcd is started. For which members the API servers call, see endpoints.ts.
+ *
+ * A cluster is stacked if an API server connects to a member on its own machine, or advertises a member's address. The number of
+ * `--etcd-servers` entries does not determine the topology. If the endpoints do not show it, the distribution decides.
  */
 
 import { isIP } from 'node:net';

@@ -6,6 +6,9 @@
  * balancer refuses a new connection, the call fails. The kubelet tries again with its next call, after that caller's usual back-off.
  *
  * Source: cmd/kubelet/app/server.go (buildKubeletClientConfig), apimachinery/pkg/util/net/http.go (configureHTTP2).
+ *
+ * A kubelet leaves a silent API server 45 s after the last frame, and its node is marked NotReady 50 s after its last renewal. So if a
+ * frame arrived over 5 s after that renewal, the node can be NotReady for a few seconds. Real kubelets showed both outcomes.
  */
 
 import { type KeptConnection, SILENCE_US } from '../../apiserver/api-client.js';
