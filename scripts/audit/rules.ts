@@ -18,6 +18,7 @@ export interface AuditedSentence {
 const ADVICE = [
   'Real clusters hold more data',
   'The databases are almost empty',
+  'With cluster.tls, a clock jump',
   'The pod_start metrics show only',
   'To run them:',
   'To test the faults in other combinations:',
