@@ -72,9 +72,8 @@ const PREEMPTED = 'the run ended as soon as the workload was done (set stop.when
 /** `faults[0] (defragment at 5 s) never finished (if that is intended, assert operations_unfinished = 1)` */
 export function unfinishedText(metrics: RunResult['metrics']): string {
   const labels = unfinishedIn(metrics);
-  const assertion = `assert ${OPERATIONS_UNFINISHED} = ${labels.length}`;
-  if (isPreempted(metrics)) return `${listed(labels)} never finished; ${PREEMPTED}; if it cannot finish, ${assertion}`;
-  return `${listed(labels)} never finished (if that is intended, ${assertion})`;
+  if (isPreempted(metrics)) return `${listed(labels)} never finished; ${PREEMPTED}`;
+  return `${listed(labels)} never finished (if that is intended, assert ${OPERATIONS_UNFINISHED} = ${labels.length})`;
 }
 
 /** Whether the end of the workload has cut off a fault or a part of the load. A higher `stop.after` alone does not help then. */
