@@ -54,7 +54,7 @@ test.each([
   "a plain run of the user's scenario has the outage and the failures of the drills %s",
   { tags: 'long' },
   async (failures) => {
-    const [scenario] = drawDrills(failures);
+    const [scenario] = drawDrills(failures.split(',')[0]!);
     expectTrue(await auditDrills(build, scenario, failures.split(',')));
   },
 );

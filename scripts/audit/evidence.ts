@@ -108,6 +108,8 @@ export function eventsOf(run: Evidence, kind: string, [from, to]: Span = [0, run
 export interface WriteGap {
   readonly from: number;
   readonly heldFrom: number;
+  /** Until when they were certainly held up. */
+  readonly heldTo: number;
   readonly to: number;
   readonly heldCount: number;
 }
@@ -119,15 +121,20 @@ export function writeGapsOf(run: Evidence): readonly WriteGap[] {
     .filter(([from, to]) => to - from >= 0.15)
     .map(([from, to]) => {
       const held = sentIn(writes, [from, to]);
-      return { from, to, heldFrom: min(held, ({ sent }) => sent) ?? to, heldCount: held.length };
+      const heldFrom = min(held, ({ sent }) => sent) ?? to;
+      // As the manual says, a write that still hangs while later ones succeed shows an outage only at the time of its sending.
+      const waited = held.filter(({ sent, ended, isOk }) => !isOk || ended - sent >= 0.2);
+      const heldTo =
+        max(waited, ({ sent, ended }) => (ended > to + 0.2 && to < run.end ? sent : Math.min(ended, to))) ?? heldFrom;
+      return { from, to, heldFrom, heldTo, heldCount: held.length };
     });
 }
 
 /** A shorter gap may be no more than a slow response, and so may one that only a few writes met. */
 const CERTAIN_OUTAGE = { seconds: 1.5, writes: 5 };
 
-export function isCertainOutage({ heldFrom, to, heldCount }: WriteGap): boolean {
-  return to - heldFrom >= CERTAIN_OUTAGE.seconds && heldCount >= CERTAIN_OUTAGE.writes;
+export function isCertainOutage({ heldFrom, heldTo, heldCount }: WriteGap): boolean {
+  return heldTo - heldFrom >= CERTAIN_OUTAGE.seconds && heldCount >= CERTAIN_OUTAGE.writes;
 }
 
 /** The longest outage within a span. It lasted at least while many writes were held up, and at most from one success to the next. */
@@ -135,7 +142,7 @@ export function longestOutage(run: Evidence, [from, to]: Span): Bounds {
   const gaps = writeGapsOf(run);
   const overlap = (start: number, end: number): number => Math.max(0, Math.min(end, to) - Math.max(start, from));
   return [
-    max(gaps.filter(isCertainOutage), (gap) => overlap(gap.heldFrom, gap.to)) ?? 0,
+    max(gaps.filter(isCertainOutage), (gap) => overlap(gap.heldFrom, gap.heldTo)) ?? 0,
     max(gaps, (gap) => overlap(gap.from, gap.to)) ?? 0,
   ];
 }

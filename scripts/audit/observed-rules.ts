@@ -195,7 +195,7 @@ function outageRules(run: Evidence): readonly Rule[] {
       `They took (${DURATION}) in all; the longest was (${SPAN})(, and the last was still going on when the run ended)?`,
       (total, when, isOpen) =>
         worst(
-          isDuration(total, [sum(certain, (gap) => gap.to - gap.heldFrom), sum(gaps, (gap) => gap.to - gap.from)]),
+          isDuration(total, [sum(certain, (gap) => gap.heldTo - gap.heldFrom), sum(gaps, (gap) => gap.to - gap.from)]),
           hasNoWrite(spanIn(when)),
           isOpen ? endsInOutage() : TRUE,
         ),
