@@ -6,7 +6,7 @@
  */
 // @module-tag long
 
-import { readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 // @ts-expect-error: it has no types
 import cmdShim from 'cmd-shim';
@@ -33,6 +33,8 @@ type Shell = keyof typeof SHELLS;
 async function paste(shell: Shell, script: string, program = resolve('dist/main.js')): Promise<Outcome> {
   const bin = realpathSync(emptyFolder());
   await cmdShim(realpathSync(program), join(bin, 'etcdsim'));
+  // The shim for sh looks for Node beside itself, and otherwise for node.exe.
+  symlinkSync(process.execPath, join(bin, 'node'));
   const file = join(bin, shell === 'powershell' ? 'pasted.ps1' : 'pasted.sh');
   // On Linux, PowerShell might choose the shim for sh.
   if (shell === 'powershell') rmSync(join(bin, 'etcdsim'));

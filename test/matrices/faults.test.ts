@@ -100,7 +100,8 @@ const OPERATIONS: Record<string, readonly Expectation[]> = {
   ],
   compact: [{ goal: ({ latest }) => latest.store!.compactRevision > 50 }],
   disarm: [{ goal: ({ latest }) => latest.process!.parts.applier.alarms.length === 0 }],
-  'save-snapshot': [{ goal: ({ hasEnded }) => hasEnded, begun: () => true }],
+  // A backup that breaks off has failed.
+  'save-snapshot': [{ goal: ({ hasEnded }) => hasEnded, begun: ({ state }) => state !== 'the target dies meanwhile' }],
   restart: [{ goal: ({ target }) => hasRestarted(target), begun: hasStopped, succeedsIn: /target has crashed/ }],
   'rolling-restart': [
     {

@@ -72,7 +72,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     expect(ratio).toBeLessThan(0.95);
     const { page, troubles } = await open(browser, { reducedMotion: 'reduce' });
     const said = await alternativeOn(page);
-    const [, own, other] = /^With pick leader, it is up after (\d+) s instead of (\d+) s/.exec(said) ?? [];
+    const [, own, other] = /^With pick leader, start-up time averages ([\d.]+) s, not ([\d.]+) s/.exec(said) ?? [];
     expect(Number(own), said).toBeLessThan(Number(other));
     expect(troubles).toEqual([]);
   });
@@ -91,19 +91,19 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
 
   test('call an alternative undecided rather than equal, and run more pairs on request', async () => {
     const { page, troubles } = await open(browser, { hash: await linkTo(noisy('round-robin')) });
-    expect(await alternativeOn(page)).toMatch(/five pairs of runs do not decide/);
+    expect(await alternativeOn(page)).toMatch(/5 pairs, no significant difference/);
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
-    expect(await alternativeOn(page)).toMatch(/twenty pairs of runs/);
+    expect(await alternativeOn(page)).toMatch(/, 20 pairs/);
     expect(troubles).toEqual([]);
   });
 
   test('call a comparison undecided rather than equal, and run more pairs on request', async () => {
     const run = { text: noisy('pick-leader'), pinned: noisy('round-robin'), atS: 0, version: '0.0.1' };
     const { page, troubles } = await open(browser, { hash: `#/run/${await packRun(run)}` });
-    await page.locator('.range', { hasText: 'five pairs' }).waitFor();
-    expect(await page.locator('.answer').textContent()).toMatch(/^Undecided.*do not decide/s);
+    await page.locator('.range', { hasText: /5\spairs/ }).waitFor();
+    expect(await page.locator('.answer').textContent()).toMatch(/^Undecided.*no.significant.difference/s);
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
-    await page.locator('.range', { hasText: 'twenty pairs' }).waitFor();
+    await page.locator('.range', { hasText: /, 20\spairs/ }).waitFor();
     expect(troubles).toEqual([]);
   });
 
@@ -113,9 +113,9 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     for (const shows of ['requests', 'cluster']) {
       const { page, troubles } = await open(browser, { hash: `#/embed/${shows}/${packed}`, reducedMotion: 'reduce' });
       await page.locator('.answer', { hasText: 'Undecided' }).waitFor();
-      expect(plain(await page.locator('.answer').textContent())).toMatch(/five pairs of runs do not decide ?Run 20/);
+      expect(plain(await page.locator('.answer').textContent())).toMatch(/5 pairs, no significant difference ?Run 20/);
       await page.getByRole('button', { name: 'Run 20 pairs' }).click();
-      await page.locator('.answer', { hasText: 'twenty pairs' }).waitFor();
+      await page.locator('.answer', { hasText: /, 20\spairs/ }).waitFor();
       expect(troubles).toEqual([]);
     }
   });
@@ -127,7 +127,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     await page.locator('.cm-content').press('Control+End');
     await page.keyboard.insertText('x');
     await page.locator('.sentence').getByText('The YAML has an error').waitFor();
-    expect(await alternativeOn(page)).toMatch(/do not decide the result\. More runs need valid YAML/);
+    expect(await alternativeOn(page)).toMatch(/no significant difference\)\. More runs need valid YAML/);
     await page.keyboard.press('Backspace');
     await page.getByRole('button', { name: 'Run 20 pairs' }).waitFor();
   });
@@ -136,7 +136,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     // One of the later runs ends before any write has succeeded, so it has no write latency.
     const { page } = await open(browser, { hash: await linkTo(`${noisy('round-robin')}stop: { after: 50ms }\n`) });
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
-    expect(await alternativeOn(page)).toMatch(/do not decide the result\. A further run .* no exact value/);
+    expect(await alternativeOn(page)).toMatch(/no significant difference\)\. A further run .* no exact value/);
   });
 
   test.for(QUESTIONS)('in the default sweep of $name are not contradicted by 30 runs', async ({ name }) => {

@@ -62,7 +62,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     await page.keyboard.press('Tab');
     const link = new URL(await copied(page, 'Copy a link to this run'));
     expect(link.href).toMatch(/^https:\/\/example\.org\/sim\/#\/run\/2/);
-    await page.getByText(/pairs of runs$/).waitFor();
+    await page.getByText(/\d\spairs/).waitFor();
     const picture = await readFile(await saved(page, 'As a PNG'));
     expect([picture.toString('latin1', 1, 4), picture.readUInt32BE(16)]).toEqual(['PNG', 2400]);
     await page.emulateMedia({ colorScheme: 'dark' });

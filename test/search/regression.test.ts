@@ -77,7 +77,8 @@ describe('a variant that votes for any log, found in the Raft core', () => {
   test('passes once it is fixed, and the report says what was tried', async () => {
     expect(await checkFixed(found, { variant: fixed, faultyVariant: faulty })).toEqual({
       seeds: 101,
-      searchRuns: 1500,
+      searchRuns: 9500,
+      wideSearchRuns: 8000,
       isBugReproduced: true,
     });
   });
@@ -117,7 +118,7 @@ test("a fix passes if only the search reaches the event of one's own invariant, 
 
 test('a file with a mutant passes only while that mutant still fails', async () => {
   const file = stored('test/released/1.12.0-b526ab56/stored/core.json');
-  expect(await checkFixed(file)).toEqual({ seeds: 101, searchRuns: 0, isBugReproduced: true });
+  expect(await checkFixed(file)).toEqual({ seeds: 101, searchRuns: 0, wideSearchRuns: 0, isBugReproduced: true });
   await expect(checkFixed(withoutSteps(file))).rejects.toThrow('even with the bug');
 });
 

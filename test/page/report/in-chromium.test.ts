@@ -92,7 +92,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
       await page.goto('about:blank');
       await page.goto(String(pathToFileURL(file)));
       await page.locator('#report table').nth(table).locator('a').first().click();
-      await page.getByText(`This is replication ${replication}.`).waitFor();
+      await page.getByText(`This is a single run, replication ${replication}.`).waitFor();
       expect(JSON.parse((await page.evaluate('heard[0]')) as string)).toEqual(JSON.parse(stdout).metrics);
     }
     await page.getByRole('button', { name: 'Share' }).click();

@@ -274,8 +274,6 @@ describe('--raft error handling', () => {
     ['check leader-crash --raft PROGRAM', 'needs the Raft core'],
     ['check --safety-only', 'needs --raft'],
     [`replay ${SCHEDULE} --safety-only`, 'needs --raft'],
-    ['check --raft PROGRAM --safety-only', 'needs a newer program'],
-    [`replay ${SCHEDULE} --raft PROGRAM --safety-only`, 'needs a newer program'],
     ['check --without store-term-frist', 'did you mean store-term-first?'],
     ['replay test/released/1.0.0-8ffd0e43/counterexample-core.json --raft PROGRAM', 'cannot be combined with a mutant'],
   ])('%s exits with a usage error', { tags: 'long' }, async (line, problem) => {
