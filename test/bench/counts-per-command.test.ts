@@ -37,7 +37,7 @@ test.each([
     'limit hello --set workload.count=0 --set stop.after=10s --vary cluster.disk.fsync=1ms..1s --expect put_latency_max<100ms',
     370_000,
   ],
-  ['advise hello --goal latency', 1_250_000],
+  ['advise hello --goal latency', 900_000],
 ])('`%s` stays within its budget of simulator events', async (command, limit) => {
   const events = await eventsOf(command);
   expect(events).toBeLessThan(limit);

@@ -21,6 +21,10 @@ const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
     `--jobs 1 --goal latency --set 'workload={kind: open-loop, operations: put, rate: 20/s}'`,
     /Name only m1 and m2 in --etcd-servers\..* Warning: witness can win any election/,
   ],
+  [
+    `--jobs 1 --goal latency --set 'workload={kind: open-loop, operations: put, rate: 20/s}'`,
+    /Warning: witness can win any election/,
+  ],
   [`${SMALL} --replications 2`, /API call latency: .* with disk = gp3, .* with disk = io2 and .* with disk = nvme/],
   [
     `${SHORT} --set stop.after=12s --set workload.pods=2/s --set cluster.raft.quota-backend-bytes=40MB --replications 1 --precision 100% --expect 'api_calls_failed = 0'`,

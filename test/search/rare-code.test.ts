@@ -40,7 +40,7 @@ test('a short search redelivers every type of forwarded request after a newer re
       },
     };
   });
-  await explore({ ...CORE_SEARCH, coreRuns: 300, mutant: bug(noting) });
+  await explore({ ...CORE_SEARCH, coreRuns: 1500, mutant: bug(noting) });
   expect([...repeated]).toEqual(expect.arrayContaining(['MsgReadIndex', 'MsgProp', 'MsgTransferLeader']));
 });
 

@@ -7,14 +7,15 @@ import { explore } from '../../src/search/explore.js';
 import { PLAIN_SETTINGS, type Step } from '../../src/search/members/schedule.js';
 import { counterexampleOf } from '../../src/search/search.js';
 
-// When shrinking only removed steps, these counterexamples had 8 to 34 steps and 3 to 7 steps, respectively.
+// When shrinking only removed steps, these counterexamples had 8 to 34 steps and 3 to 7 steps, respectively. A cluster of another size needs
+// another number of steps, so the size is fixed.
 test.each(['second-change-while-one-is-pending', 'joint-configuration-never-left'])(
   'shrunk counterexamples for %s vary in length by at most a factor of two across seeds',
   async (name) => {
     const mutant = mutantNamed(name);
     const lengths = [];
     for (const seed of ['1', '2', '3', '4']) {
-      const { found } = await explore({ seed, mutant, runs: 0 });
+      const { found } = await explore({ seed, mutant, runs: 0, coreSettings: { voters: 3 } });
       lengths.push((await counterexampleOf(found!, { version: 'test', mutant })).counterexample.steps.length);
     }
     expect(Math.max(...lengths)).toBeLessThanOrEqual(2 * Math.min(...lengths));

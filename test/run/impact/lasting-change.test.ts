@@ -55,7 +55,9 @@ stop: { after: 25s }
     const file = join(emptyFolder(), 'stretched.yaml');
     writeFileSync(file, STRETCHED);
     const { stdout } = await invoke('drill', file, '--failures', 'leader-dies', '--replications', '1', '--jobs', '1');
-    expect(stdout.replace(/\s+/g, ' ')).toMatch(PERMANENT);
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(
+      /permanent Leader crash: mean latency changes permanently, from 18 ms to (8\d|17\d) ms/,
+    );
     expect(stdout).not.toContain('Full recovery takes');
   });
 
