@@ -101,9 +101,14 @@ describe('the limit for recovery', () => {
   });
 });
 
-test.each([{ fsyncMs: 200 }, { delayMs: 100 }, { delayMs: 300 }, { electionTicks: 2 }, { requestTimeoutMs: 50 }])(
-  'with %j fixed, no drawn schedule has a timeout that is too short',
-  (fixed) => {
-    expect(drawn(fixed).flatMap((settings) => shortTimeoutWarnings(settings))).toEqual([]);
-  },
-);
+test.each([
+  { fsyncMs: 200 },
+  { delayMs: 100 },
+  { delayMs: 300 },
+  { electionTicks: 2 },
+  { requestTimeoutMs: 50 },
+  { delayMs: 240, electionTicks: 10 },
+  { delayMs: 160, requestTimeoutMs: 2000 },
+])('with %j fixed, no drawn schedule has a timeout that is too short', (fixed) => {
+  expect(drawn(fixed).flatMap((settings) => shortTimeoutWarnings(settings))).toEqual([]);
+});
