@@ -122,10 +122,13 @@ export function writeGapsOf(run: Evidence): readonly WriteGap[] {
     .map(([from, to]) => {
       const held = sentIn(writes, [from, to]);
       const heldFrom = min(held, ({ sent }) => sent) ?? to;
-      // As the manual says, a write that still hangs while later ones succeed shows an outage only at the time of its sending.
+      // As the manual says, a write that still hangs while later ones succeed counts only up to an election.
+      const electedAt = max(run.events, ({ kind, at }) => (kind === 'became-leader' && at <= to ? at : undefined)) ?? 0;
       const waited = held.filter(({ sent, ended, isOk }) => !isOk || ended - sent >= 0.2);
       const heldTo =
-        max(waited, ({ sent, ended }) => (ended > to + 0.2 && to < run.end ? sent : Math.min(ended, to))) ?? heldFrom;
+        max(waited, ({ sent, ended }) =>
+          ended > to + 0.2 && to < run.end ? Math.max(sent, electedAt) : Math.min(ended, to),
+        ) ?? heldFrom;
       return { from, to, heldFrom, heldTo, heldCount: held.length };
     });
 }
