@@ -9,7 +9,7 @@ import { listed } from '../words/list.js';
 import { type CheckContext, checkName } from './check-context.js';
 import type { NetworkFile } from './network.js';
 import type { KeyPath } from './path.js';
-import { betweenZones, MONITOR_HOST } from './resolve-network.js';
+import { betweenZones, MONITOR_HOST, matrixEntry } from './resolve-network.js';
 
 export function checkNetwork(context: CheckContext): void {
   const { file, hosts } = context;
@@ -150,11 +150,6 @@ function checkUniformRtt({ add, isInvalid }: CheckContext, uses: readonly ZoneUs
 
 type Matrix = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-function rttBetween(rtt: Matrix, from: string, to: string): number | undefined {
-  const row = Object.hasOwn(rtt, from) ? rtt[from]! : {};
-  return Object.hasOwn(row, to) ? row[to] : undefined;
-}
-
 function checkJitterAndLoss(context: CheckContext, uses: readonly ZoneUse[]): void {
   const { rtt, jitter, loss } = context.file.network?.zones ?? {};
   const inUse = [...new Set(uses.map(({ zone }) => zone))];
@@ -168,7 +163,7 @@ function checkJitterAndLoss(context: CheckContext, uses: readonly ZoneUse[]): vo
       checkName(context, { path, atKey: true, name: from, what: 'zone', known });
       for (const [to, value] of Object.entries(row)) {
         checkName(context, { path: [...path, to], atKey: true, name: to, what: 'zone', known });
-        if (from > to && (rttBetween(setting, to, from) ?? value) !== value) {
+        if (from > to && (matrixEntry(setting, to, from) ?? value) !== value) {
           const message = `expected one ${key} between ${to} and ${from}, found two`;
           context.add({
             path: [...path, to],
@@ -198,7 +193,7 @@ function checkSymmetry({ add }: CheckContext, rtt: Matrix): void {
   const seen = new Set<string>();
   for (const [from, row] of Object.entries(rtt)) {
     for (const [to, us] of Object.entries(row)) {
-      const back = rttBetween(rtt, to, from);
+      const back = matrixEntry(rtt, to, from);
       if (seen.has(`${to} ${from}`) && back !== undefined && back !== us) {
         const expected = `the ${back / 1000}ms that ${to} -> ${from} has`;
         const found = `${us / 1000}ms`;
@@ -214,7 +209,7 @@ function checkSymmetry({ add }: CheckContext, rtt: Matrix): void {
 function checkPairs({ add }: CheckContext, rtt: Matrix, zones: readonly string[]): void {
   for (const [i, a] of zones.entries()) {
     for (const b of zones.slice(i + 1)) {
-      if (rttBetween(rtt, a, b) !== undefined || rttBetween(rtt, b, a) !== undefined) continue;
+      if (betweenZones(rtt, a, b) !== undefined) continue;
       const message = `missing; expected an RTT between zones ${a} and ${b}`;
       const hint = `write ${a}: {${b}: 2ms} under rtt`;
       add({ path: ['network', 'zones', 'rtt', Object.hasOwn(rtt, a) ? a : b], message, hint, atKey: true });

@@ -98,9 +98,12 @@ function zoneLatencies(rtt: Matrix): Matrix {
 /** A setting's value for two zones. One value holds for any two different zones, and a map gives each pair in either order. */
 export function betweenZones(setting: number | Matrix | undefined, one: string, other: string): number | undefined {
   if (typeof setting !== 'object') return one === other ? undefined : setting;
-  const entry = (from: string, to: string) =>
-    Object.hasOwn(setting, from) && Object.hasOwn(setting[from]!, to) ? setting[from]![to] : undefined;
-  return entry(one, other) ?? entry(other, one);
+  return matrixEntry(setting, one, other) ?? matrixEntry(setting, other, one);
+}
+
+/** A matrix's value for two zones in this order. A zone may be called `constructor`, so inherited keys do not count. */
+export function matrixEntry(matrix: Matrix, from: string, to: string): number | undefined {
+  return Object.hasOwn(matrix, from) && Object.hasOwn(matrix[from]!, to) ? matrix[from]![to] : undefined;
 }
 
 /** The queues between zones that have jitter or loss; undefined if none has. */
