@@ -55,7 +55,7 @@ export function differenceVerdict(
     return { ...CUT_SHORT, figure: undefined, difference: now - before };
   }
   const isSame = Math.abs(now - before) <= MIN_CHANGE_RATIO * Math.max(Math.abs(before), 1e-9);
-  // That says nothing about what the verdict is about.
+  // An unchanged mean does not show that the verdict's own subject, such as slow requests, is unchanged.
   if (isSame && headline !== verdict.figure) return undefined;
   const was = metricText(other.result, headline.metric)!;
   const own =

@@ -301,7 +301,7 @@ class StepRecorder {
   }
 }
 
-/** The terms of a member's stored entries. Only an entry whose term differs from that of the last one gets a row. */
+/** The terms of a member's stored entries. A row is added only when the term changes. */
 class LogTermRecorder {
   private readonly table = new GrowingColumns<'atUs' | 'index' | 'term'>(['atUs', 'index', 'term']);
   private lastTerm = Number.NaN;
