@@ -1,7 +1,6 @@
 /*
- * Finds the assertions of each cell of a sweep. An *axis* is a setting that the sweep varies, a *cell* is one combination of the
- * axes' values, and a *named case* is an axis value that changes several settings. A case or an axis may set `expect` like any
- * other setting, and then replaces the scenario's top-level assertions in its cells.
+ * Finds the assertions of each cell of a sweep. A *named case* is an axis value that changes several settings. A case or an axis may
+ * set `expect` like any other setting, and then replaces the scenario's top-level assertions in its cells.
  *
  * Example: the scenario asserts `errors = 0`, and its case `far` has `expect: [wait_mean < 1s]`. Then `wait_mean < 1s` applies only
  * with `design=far`, and `errors = 0` only with the other cases.

@@ -3,8 +3,7 @@
  * and the playground all get their outcome here, and explain/sweep/comparison-words.ts puts it into words.
  *
  * Terms:
- * - A *cell* is one combination of a sweep's axis values, or one design. It is compared with a *reference* cell.
- * - A *pair* is one replication of both cells. Its two runs have the same random numbers.
+ * - A cell of a sweep, or a design, is compared with a *reference* cell.
  * - A pair is *missing* if one of its runs has not been made, as in a shard. It is *broken* if only one of its runs has a value,
  *   such as the breakdown of a start-up that did not end. The other pairs are then the *survivors*.
  *

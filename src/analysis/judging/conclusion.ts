@@ -2,9 +2,8 @@
  * Picks the best of several *designs*, such as balancers or cluster sizes, from their pairwise differences.
  *
  * Metrics are sorted into *harm classes*, ranked from lost writes down to latency (harm.ts). The worst class that differs decides
- * first. A difference is *decisive* if it is significant, and large enough for users to notice (*material*). A metric is measured
- * either in normal operation or in a *drill*, a run with a standard failure such as a leader crash. A metric in which neither
- * direction is better decides nothing.
+ * first. A difference is *decisive* if it is significant and material. A metric is measured either in normal operation or in a drill. A
+ * metric in which neither direction is better decides nothing.
  */
 
 import { greatest } from 'd3-array';

@@ -5,11 +5,9 @@
  * Terms:
  * - A *design* is one of the things that are compared, such as a balancer or a cluster size.
  * - A *harm class* groups the metrics that users feel in the same way. The classes are ranked, from lost writes down to latency.
- * - A *difference row* compares one metric between a design (`mean`) and the baseline design (`baselineMean`), over `n` pairs of
- *   runs. The two runs of a pair have the same random numbers.
- * - A mean is a *lower bound* if a duration had not ended when a run did, such as an outage that lasted to the end.
- * - A difference is *material* if it is large enough for users to notice. It is *open* if its direction is unknown, because the
- *   lower mean is only a lower bound, because the runs did not meet the same faults, or because only some of them have a value.
+ * - A *difference row* compares one metric between a design (`mean`) and the baseline design (`baselineMean`), over `n` pairs of runs.
+ * - A difference is *open* if its direction is unknown, because the lower mean is only a lower bound, because the runs did not meet the
+ *   same faults, or because only some of them have a value.
  *
  * Example: design A has 4.0 s without writes and 30 failed requests; design B has 4.4 s and 10. The outages differ by less than
  * 0.5 s, which is not material. The failed requests differ materially, so they decide for B, whatever the latencies are.

@@ -2,9 +2,8 @@
  * Looks up what a difference in a metric means: whether lower or higher is better, and whether the metric is a speed. Everything that
  * names a winner or a speed-up asks here.
  *
- * The metrics of a run are declared in ../measuring/metrics.json, and those of a drill (a run with a standard failure) in
- * `DRILL_METRICS`. A plug-in declares its own metrics when it reports them, and the declaration is stored with each value,
- * so that `merge` and the playground need no plug-in.
+ * The metrics of a run are declared in ../measuring/metrics.json, and those of a drill in `DRILL_METRICS`. A plug-in declares its own
+ * metrics when it reports them, and the declaration is stored with each value, so that `merge` and the playground need no plug-in.
  *
  * Example: `time_to_quota` is in seconds, but higher is better, and it is no speed. So 8 GiB wins against 2 GiB, without a speed-up.
  */

@@ -1,9 +1,9 @@
 /*
- * Compares one metric between two *cells* of a sweep, which are two combinations of settings. Replication r of both cells has the
- * same random numbers, so these runs form a *pair*, and the confidence interval comes from the differences within pairs.
+ * Compares one metric between two cells of a sweep. Replication r of both cells has the same random numbers, so these runs form a
+ * *pair*, and the confidence interval comes from the differences within pairs.
  *
- * The result flags what makes it unreliable: a pair in which only one run has a value (*broken*), a fault that was never
- * injected, a *lower bound*, which is a duration that had not ended when the run did, and requests that were still unanswered then.
+ * The result flags what makes it unreliable: a pair in which only one run has a value (*broken*), a fault that was never injected, a
+ * lower bound, and requests that were still unanswered at the end.
  */
 
 import { missedFaultsOf, valueIn } from '../../run/measuring/bounds.js';

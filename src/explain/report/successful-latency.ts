@@ -2,8 +2,6 @@
  * Says what the metrics `wait_*` include. They are the latency of all requests, also of those that failed, so that a balancer cannot win
  * by losing requests. After an outage, their mean may consist mostly of timeouts. Titles then say so, and tables add the latency of the
  * successful requests.
- *
- * A *cell* is one combination of the values that a sweep varies.
  */
 
 import { mean } from 'd3-array';

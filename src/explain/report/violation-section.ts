@@ -1,7 +1,4 @@
-/*
- * The report section for a *counterexample* that `etcdsim check` found: a *schedule* (cluster settings and a list of steps)
- * that violates a safety or liveness property. A *mutant* is a bug that was switched on deliberately, to test the checker.
- */
+/* The report section for a counterexample that `etcdsim check` found. */
 
 import { invariants } from '../../checking/invariants/index.js';
 import { violationParts } from '../../checking/violation-lines.js';

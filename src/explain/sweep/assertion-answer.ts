@@ -2,8 +2,7 @@
  * Says in which cells of a sweep the scenario's assertions fail, or that they pass in all:
  * "Failed: errors = 0, at nodes = 10000 (passed up to nodes = 5000)."
  *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A `CellResult` is one run
- * of a cell. A *line* is a set of cells that differ only along one numeric axis.
+ * A `CellResult` is one run of a cell. A *line* is a set of cells that differ only along one numeric axis.
  */
 
 import { type Assertion, appliesTo } from '../../analysis/judging/assertions.js';

@@ -1,9 +1,8 @@
 /*
  * Names the axes, values and cells of a sweep in English, for summaries, tables and figures.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *named case* is an axis
- * value that has a name and sets any number of settings. A sweep's *question* is the scenario's *sentence* (its description in
- * English), with a range such as `0 to 45 ms` in place of each varied setting.
+ * A *named case* is an axis value that has a name and sets any number of settings. A sweep's *question* is the scenario's *sentence*
+ * (its description in English), with a range such as `0 to 45 ms` in place of each varied setting.
  */
 
 import { extent } from 'd3-array';

@@ -1,5 +1,5 @@
 /*
- * Shows where a control plane's start-up time goes, as one stacked bar per cell (one combination of a sweep's axis values).
+ * Shows where a control plane's start-up time goes, as one stacked bar per cell.
  *
  * The parts of a bar are the `breakdown_*` metrics, in the order of a request's path. Beside each bar is the number of
  * sequential requests, which multiplies every delay: 360 requests that each need a round trip of 90 ms to a quorum spend 32 s

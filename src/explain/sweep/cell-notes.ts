@@ -1,7 +1,4 @@
-/*
- * Collects the caveats about Kubernetes (start-notes.ts) for a whole sweep. Each caveat appears once, with the cells that it
- * applies to. A *cell* is one combination of the values of the sweep's axes.
- */
+/* Collects a sweep's caveats about Kubernetes (start-notes.ts). Each caveat appears once, with the cells that it applies to. */
 
 import { max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';

@@ -8,8 +8,8 @@
  * Example: "Start-up time: at 15 ms or 30 ms one-way delay, pick leader is 1.17 to 1.22 times as fast as round robin, depending on
  * one-way delay. The largest difference is 63.1 s versus 76.9 s, at 30 ms one-way delay."
  *
- * Terms: a *cell* is one combination of the sweep's axis values. A *row* compares a cell with the cell that has the *reference*
- * value of the compared axis. A *finding* is a set of rows with the same result, such as `faster`.
+ * A *row* compares a cell with the cell that has the *reference* value of the compared axis. A *finding* is a set of rows with the same
+ * result, such as `faster`.
  */
 
 import {

@@ -6,8 +6,7 @@
  *   one-way delay  pick leader  round robin    difference      times as fast  result
  *   15 ms               43.5 s       50.8 s  -7.31 ± 0.32  1.17 [1.16, 1.18]  faster
  *
- * A *cell* is one combination of the sweep's axis values. Each is compared with the cell that has the *reference* value (here
- * round robin). The *factor* is the ratio of their means. A difference is *material* if it is large enough for users to notice.
+ * Each cell is compared with the cell that has the *reference* value (here round robin). The *factor* is the ratio of their means.
  */
 
 import type { AxisComparison } from '../../analysis/judging/comparison.js';

@@ -2,9 +2,8 @@
  * The words for the outcome of a comparison. analysis/judging/comparison.ts decides the outcome; every summary and table that states one
  * takes its words from here, so that an outcome reads the same everywhere.
  *
- * A *cell* is one combination of a sweep's settings. It is compared with a *reference* cell in *pairs* of runs with the same random
- * numbers. A difference is *material* if users would notice it. A *lower bound* is a duration that had not ended when its run did.
- * A *factor* is the quotient of two paired means. For a speed it says how many times as fast, or as long, a cell is.
+ * A cell is compared with a *reference* cell in pairs of runs. A *factor* is the quotient of two paired means. For a speed it says how
+ * many times as fast, or as long, a cell is.
  *
  * Example: the outcome `different`, won by the cell, is `faster` in a table if the metric is a speed, and `better` otherwise. In a
  * sentence, it is "pick leader is 1.24 times as fast as round robin".

@@ -2,7 +2,7 @@
  * Points out the start conditions of runs (run/start-conditions.ts) on which a headline depends. `sweep`, `compare`, `limit`,
  * their reports, the playground and the library share these words.
  *
- * A *cell* is a set of runs with the same settings. Members of one *kind* are interchangeable.
+ * Members of one *kind* are interchangeable.
  *
  * Example: "Warning: the members differ, and m1 never began as leader. The initial leader was m2 in two runs and m3 in four runs.
  * Set cluster.leader, or vary it."

@@ -1,9 +1,8 @@
 /*
  * The summary of a sweep that does not ask which value is better. It gives means, and leaves significance tests to the table.
  *
- * A sweep along one numeric axis is described as a *trend*: "Throughput: 40/s with clients = 1, 900/s with clients = 10,
- * and 300/s with clients = 100." A sweep of random samples, or of a single cell (one combination of axis
- * values), is described by the range of its means.
+ * A sweep along one numeric axis is described as a *trend*: "Throughput: 40/s with clients = 1, 900/s with clients = 10, and 300/s with
+ * clients = 100." A sweep of random samples, or of a single cell, is described by the range of its means.
  */
 
 import { greatest, least } from 'd3-array';

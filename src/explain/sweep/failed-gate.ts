@@ -2,8 +2,7 @@
  * The summary of a *failed gate*: a sweep in which an assertion fails. It says where the assertions fail, and what to do about
  * runs that could not be checked. It does not say which cell is better, as the full summary does (sweep-answer.ts).
  *
- * A *cell* is one combination of the settings that the sweep varies. A run is *unchecked* if it does not show whether an
- * assertion holds, for example because it ended during an outage.
+ * A run is *unchecked* if it does not show whether an assertion holds, for example because it ended during an outage.
  */
 
 import type { Assertion } from '../../analysis/judging/assertions.js';

@@ -1,8 +1,7 @@
 /*
  * Decides how a sweep is drawn, and validates the options for that (`--x`, `--series`, `--panels`, `--log` and others).
  *
- * An *axis* of a sweep is a setting that it varies. Each axis gets one *role* in the figure: the x axis, the series (one line
- * or bar per value), or the panels (one plot per value).
+ * Each axis gets one *role* in the figure: the x axis, the series (one line or bar per value), or the panels (one plot per value).
  */
 
 import { DELAY_AXIS, findAxis, optionError } from '../../analysis/sweep/baseline.js';

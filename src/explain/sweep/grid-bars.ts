@@ -5,8 +5,7 @@
  * - *Rows*: one horizontal bar per value of an axis, and a panel for each combination of the other axes. It suits a single axis, many
  *   compared values, and categories whose results are too far apart for one scale.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
- * over all cells.
+ * A *grid* is one metric over all cells.
  */
 
 import { greatest, max } from 'd3-array';

@@ -1,8 +1,7 @@
 /*
  * Chooses the kind of figure for a sweep, and distributes its cells among lines and panels. report/figures/figure.ts draws the result.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
- * over all cells. Each axis has a *role* in the figure: x axis, series or panels (figure-layout.ts).
+ * A *grid* is one metric over all cells. Each axis has a *role* in the figure: x axis, series or panels (figure-layout.ts).
  */
 
 import { groupBy } from '../../engine/index.js';

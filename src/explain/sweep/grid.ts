@@ -1,10 +1,8 @@
 /*
- * A *grid* is one metric over all cells of a sweep. An *axis* is a setting that the sweep varies, and a *cell* is one
- * combination of the axes' values. This file computes each cell's mean, words the caveats about the means, and builds a
- * report's table of means.
+ * A *grid* is one metric over all cells of a sweep. This file computes each cell's mean, words the caveats about the means, and builds
+ * a report's table of means.
  *
- * A mean is a *lower bound* if a duration had not ended when its run did. A run *missed* a fault (`notInjected`) if a planned
- * fault never took place. Comparisons between cells are in sweep-comparison.ts.
+ * A run *missed* a fault (`notInjected`) if a planned fault never took place. Comparisons between cells are in sweep-comparison.ts.
  */
 
 import { max, min } from 'd3-array';

@@ -2,8 +2,8 @@
  * The latency CDF of a sweep and of a single run, as a figure, a table for programs, and a section of a report.
  * run/measuring/latency-counts.ts says what a latency is, and report/figures/cdf.ts what the figure shows.
  *
- * In a sweep, each cell (one combination of axis values) is a line. The lines of a panel differ in the balancer, or else in the
- * compared axis. The other axes give the panels.
+ * In a sweep, each cell is a line. The lines of a panel differ in the balancer, or else in the compared axis. The other axes give the
+ * panels.
  */
 
 import { sum } from 'd3-array';

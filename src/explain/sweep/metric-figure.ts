@@ -1,8 +1,8 @@
 /*
  * The figure of `--x METRIC`: one metric against another, such as latency against throughput.
  *
- * Each cell of the sweep (one combination of its axis values) is a point. A line joins the cells in the order of the sweep's
- * numeric axis, so it turns back where more load gives less throughput. Without such an axis, the cells are dots.
+ * Each cell of the sweep is a point. A line joins the cells in the order of the sweep's numeric axis, so it turns back where more load
+ * gives less throughput. Without such an axis, the cells are dots.
  */
 
 import { groupBy } from '../../engine/index.js';

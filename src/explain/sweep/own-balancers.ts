@@ -2,7 +2,7 @@
  * Says how a balancer from a user's plug-in did in a sweep. The headline is about the largest difference, which may be that of a
  * built-in balancer, but the user has run the sweep to learn about their own.
  *
- * An *axis* is a setting that the sweep varies. The *reference* is the value of an axis that its other values are compared with.
+ * The *reference* is the value of an axis that its other values are compared with.
  */
 
 import { balancerAxisOf } from '../../analysis/sweep/baseline.js';

@@ -1,7 +1,4 @@
-/*
- * What all figures of a sweep share: the plotted values, the names of cells, and the limits on panels and rows.
- * A *cell* is one combination of the values of the sweep's axes.
- */
+/* What all figures of a sweep share: the plotted values, the names of cells, and the limits on panels and rows. */
 
 import type { CellResult } from '../../analysis/judging/cell.js';
 import { STAR_NOTE } from '../../report/numbers.js';

@@ -1,6 +1,6 @@
 /*
- * Plots each cell of a sweep (one combination of its axis values) as a ratio to its *baseline*: the cell that differs only in
- * having the baseline value, such as round robin, on one axis. For a metric of speed, the ratio is the speed-up.
+ * Plots each cell of a sweep as a ratio to its *baseline*: the cell that differs only in having the baseline value, such as round
+ * robin, on one axis. For a metric of speed, the ratio is the speed-up.
  */
 
 import { meaningIn } from '../../analysis/judging/metric-meaning.js';

@@ -9,8 +9,6 @@
  *   one-way delay        +0.99  rises with it
  *   balancer             -0.93  lower with pick leader
  *   value-size           +0.08  not significant
- *
- * An *axis* is a setting that the sweep varies. Each sample is a *cell*: one combination of the axes' values.
  */
 
 import { greatest } from 'd3-array';

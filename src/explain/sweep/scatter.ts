@@ -1,4 +1,4 @@
-/* Turns the cells of a sweep (the combinations of its axis values) into chart points. `along` is the numeric axis used as x. */
+/* Turns the cells of a sweep into chart points. `along` is the numeric axis used as x. */
 
 import { groupBy } from '../../engine/index.js';
 import type { FigureSeries } from '../../run/result.js';

@@ -1,6 +1,5 @@
 /*
- * The summary that is printed above a sweep's tables. An *axis* is a setting that the sweep varies, and a *cell* is one
- * combination of the axes' values.
+ * The summary that is printed above a sweep's tables.
  *
  * The summary has at most three sentences: where the assertions fail, if there are any; the result in the main metric; and what
  * contradicts that result, or else the axis that it depends on. A balancer from a plug-in adds a sentence, and so do the runs' start

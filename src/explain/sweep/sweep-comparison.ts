@@ -3,8 +3,7 @@
  * (comparison-answer.ts) and the table (comparison-table.ts) are both printed from this value, so they cannot disagree.
  *
  * Terms:
- * - An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values.
- * - A *harm* is a metric of what users suffer. A difference is *material* if it is large enough for users to notice.
+ * - A *harm* is a metric of what users suffer.
  * - A *part* is one stream of the workload, or one kind of request.
  * - The *reference* is the value of the compared axis that all others are compared with: the baseline, or else the first value.
  * - A *row* compares one cell with the cell that has the reference's value instead.

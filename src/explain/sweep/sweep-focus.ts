@@ -2,9 +2,8 @@
  * Chooses what a sweep is about, unless the user has: the metric of its headline, and the axis whose values are compared. The summary,
  * the first table and the figures all follow this choice.
  *
- * A *sweep* runs a scenario for every combination (*cell*) of the values of some settings (*axes*). `cells` has one result per run.
- * A *harm* is a metric of damage to users; `rankOf` orders harms from lost writes (the lowest rank) down to latency. A *lower bound*
- * is a duration that had not ended when its run did. A *sampled* axis has random values instead of a grid.
+ * `cells` has one result per run. A *harm* is a metric of damage to users; `rankOf` orders harms from lost writes (the lowest rank)
+ * down to latency. A *sampled* axis has random values instead of a grid.
  *
  * Example: in a sweep of delays and balancers, the balancers are compared. If requests fail with one of them, the headline is about
  * those, and otherwise about the latency.

@@ -2,8 +2,7 @@
  * The report of one or more sweeps, and their figures. Each sweep gets a section with its summary, its figure and its means, and
  * further down a section with the table of each comparison that the summary mentions.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
- * over all cells.
+ * A *grid* is one metric over all cells.
  */
 
 import { failedRuns } from '../../analysis/judging/judgement.js';

@@ -1,8 +1,4 @@
-/*
- * A finished sweep with the user's reporting options, and the analysis that its summary, tables and figures share.
- *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values.
- */
+/* A finished sweep with the user's reporting options, and the analysis that its summary, tables and figures share. */
 
 import type { Assertion } from '../../analysis/judging/assertions.js';
 import type { CellResult } from '../../analysis/judging/cell.js';

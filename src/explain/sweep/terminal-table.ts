@@ -9,7 +9,7 @@
  *       faults    round-robin  nearest                follow-leader, proxy
  *       none      12.1 ms      9.31 ms (1.30) faster  10.2 ms (1.19) faster
  *
- * A *cell* is one combination of the sweep's axis values. The *reference* is the value that the others are compared with.
+ * The *reference* is the value that the others are compared with.
  */
 
 import { max } from 'd3-array';

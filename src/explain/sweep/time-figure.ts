@@ -2,7 +2,7 @@
  * The figures of `--x time`, from the first replication of each cell: the chosen metric with the faults shaded, or else the requests
  * that each member received, and who led.
  *
- * A *cell* is one combination of the sweep's axis values. An asterisk marks a run in which a planned fault was not injected.
+ * An asterisk marks a run in which a planned fault was not injected.
  */
 
 import type { CellResult } from '../../analysis/judging/cell.js';

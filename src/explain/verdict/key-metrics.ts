@@ -1,4 +1,4 @@
-/* Chooses and formats the few metrics that the playground shows below a run's *verdict* (its summary in words). */
+/* Chooses and formats the few metrics that the playground shows below a run's verdict. */
 
 import { boundText } from '../../report/numbers.js';
 import { leaderChangesSinceStart } from '../../run/measuring/meters/leader-changes.js';

@@ -1,6 +1,6 @@
 /*
- * What the playground says about two scenarios after it has run both several times. A *pair* is one run of each scenario with the same
- * random numbers. The mean difference, its confidence interval and the outcome are those of `etcdsim sweep`.
+ * What the playground says about two scenarios after it has run both several times. The mean difference, its confidence interval and
+ * the outcome are those of `etcdsim sweep`.
  *
  * A difference that is not significant does not show that the scenarios are the same. So the pairs leave a comparison *undecided*, unless
  * the whole interval is close to 0.

@@ -1,6 +1,6 @@
 /*
- * The sentence with which a *verdict* (a run's summary in words) says that its counts include the *warm-up*, the first part of a run.
- * A verdict covers the whole run, but most metrics leave out the warm-up. The sentence appears only if that makes a count differ.
+ * The sentence with which a verdict says that its counts include the *warm-up*, the first part of a run. A verdict covers the whole
+ * run, but most metrics leave out the warm-up. The sentence appears only if that makes a count differ.
  *
  * Example: "50 of 367 requests failed" needs the sentence if the metric `errors` is 24. "No write succeeded for 1.7 s" does not, since
  * the metric `no_writes` includes the warm-up too.

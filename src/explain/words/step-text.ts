@@ -1,6 +1,4 @@
-/*
- * Describes the steps of a *schedule*: the random sequence of client calls and faults that one run of `etcdsim check` executes.
- */
+/* Describes the steps of a schedule of `etcdsim check`: its client calls and faults. */
 
 import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
