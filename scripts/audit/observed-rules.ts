@@ -94,7 +94,7 @@ function requestRules(runs: Runs, context: Context): readonly Rule[] {
       },
     ],
     [
-      `(?:They|It|(${COUNT}) of them) (?:were|was) sent (?:in ${COUNT} episodes |at times )?(${SPAN})(?:, (?:all )?to (m\\d+))?(?: and took up to (${DURATION}))?`,
+      `(?:They|It|(${COUNT}) of them) (?:were|was) sent (?:in ${COUNT} episodes |on and off )?(${SPAN})(?:, (?:all )?to (m\\d+))?(?: and took up to (${DURATION}))?`,
       (some, when, member, upTo) => {
         const span = widened(spanIn(when));
         const inside = sentIn(

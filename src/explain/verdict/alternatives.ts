@@ -5,6 +5,7 @@
  */
 
 import { parseMetric } from '../../run/measuring/metric-key.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { metricPhrase } from '../report/metric-words.js';
 import type { Edit } from '../sentence/edit.js';
@@ -59,5 +60,7 @@ export function mostInformative(comparisons: readonly AlternativeComparison[]): 
 export function comparisonText(result: PairedResult): string {
   const [own, reference] = meanTexts(result);
   const means = result.outcome.kind === 'identical' ? own : `${own}, not ${reference}`;
-  return `, ${metricPhrase(result.paired.metric)} averages ${means} (${intervalText(result)}).`;
+  const { metric } = result.paired;
+  const subject = `${declarationOf(metric)?.unit === 'count' ? 'the number of ' : ''}${metricPhrase(metric)}`;
+  return `, ${subject} averages ${means} (${intervalText(result)}).`;
 }
