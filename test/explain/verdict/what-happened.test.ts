@@ -107,3 +107,14 @@ describe('a calm verdict', () => {
     expect(withReadsTo('m2')).toMatch(/The median write takes \d+ ms through the leader\./);
   });
 });
+
+test('late watch events come before slow requests, as in the classes of harm', () => {
+  const text = observed({
+    workload: `{ kind: mixed, streams: {
+      bulk: { operation: put, rate: 30/s }, caches: { operation: watch, prefix: /bulk/, to: m2 }
+    } }`,
+    faults: '[{ at: 2s, action: pause, target: m2, for: 2s }]',
+    'stop.after': '8s',
+  });
+  expect(text).toMatch(/watch events came over 1 s late.* requests took over/);
+});
