@@ -28,3 +28,22 @@ test('a fault that slows this run down is still blamed', async () => {
   );
   expect(text).toContain('caused a higher latency');
 });
+
+test('a slow call long after the faults is not blamed on them, if the run without faults has such calls too', async () => {
+  const scenario = JSON.stringify({
+    name: 'stray',
+    cluster: { members: 3, leader: 'm1', apiservers: 1 },
+    network: { members: { egress: { delay: '5ms' } } },
+    workload: { kind: 'kubernetes', nodes: 10, pods: '0.5/s' },
+    faults: [
+      { at: '5s', action: 'defragment', target: 'follower' },
+      { at: '7s', action: 'defragment', target: 'm3' },
+      { at: '19s', action: 'pause', target: 'follower', for: '500ms' },
+    ],
+    stop: { after: '54s' },
+  });
+  const { text } = await invokeOn('run', scenario, '--explain', '--jobs', '1');
+  expect(text).toContain('Eleven API calls took over 100 ms');
+  expect(text).toContain('No significant cause of the slow responses');
+  expect(text).not.toMatch(/\) caused|would each have caused/);
+});
