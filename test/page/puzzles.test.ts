@@ -7,7 +7,7 @@ import { recorded } from './recorded.js';
 const [stopWrites, lostZone, fastApi] = PUZZLES as [Puzzle, Puzzle, Puzzle];
 
 function graded(puzzle: Puzzle, choice: Choice): Grade {
-  const findings = puzzle.trials(choice).map(({ scenario }) => puzzle.judge(recorded(scenario)));
+  const findings = puzzle.cases(choice).map(({ scenario }) => puzzle.judge(recorded(scenario)));
   for (const { text, fromUs, toUs } of findings)
     expect([text, toUs > fromUs]).toEqual([expect.not.stringMatching(/NaN|undefined/), true]);
   return gradeOf(puzzle, choice, findings);

@@ -49,7 +49,7 @@ interface Frame<State> {
 export const DEFAULT_SEARCH_LIMIT = 2_000_000;
 
 /** The cost of trying one operation, where trying a configuration costs 1. */
-const TRIAL_COST = 0.1;
+const OPERATION_COST = 0.1;
 /** The cost of comparing a configuration with one that was tried. */
 const COMPARISON_COST = 0.001;
 
@@ -187,7 +187,7 @@ class Search<Op, State> {
 
   /** Adds to `into` the configurations in which `operation` takes effect next, if the model allows any. */
   private tryNext(into: Configuration<State>[], configuration: Configuration<State>, operation: number): void {
-    this.steps += TRIAL_COST;
+    this.steps += OPERATION_COST;
     const state = this.model.step(configuration.state, this.operations[operation]!.op);
     if (state === undefined) {
       this.tryAfterPrerequisites(into, configuration, operation);

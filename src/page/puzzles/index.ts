@@ -1,5 +1,5 @@
 /*
- * The playground's puzzles. The reader sets a puzzle's `knobs` (its controls), `trials` turns that choice into scenarios,
+ * The playground's puzzles. The reader sets a puzzle's `knobs` (its controls), `cases` turns that choice into scenarios,
  * and `judge` passes or fails the run of each. If a puzzle has a `cost`, only a choice with the minimum cost solves it.
  */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
@@ -64,7 +64,7 @@ const stopWrites: Puzzle = {
   ],
   isBare: true,
   previewUs: INJECTION_US,
-  trials: ({ killed = [] }) => [
+  cases: ({ killed = [] }) => [
     {
       name: '',
       scenario: `\
@@ -111,7 +111,7 @@ const lostZone: Puzzle = {
   isBare: true,
   zones: ZONES,
   previewUs: INJECTION_US / 2,
-  trials(choice) {
+  cases(choice) {
     const used = ZONES.filter((zone) => membersIn(zone, choice).length > 0);
     const members = used.flatMap((zone) => membersIn(zone, choice));
     return used.map((lost) => ({
@@ -162,7 +162,7 @@ const fastApi: Puzzle = {
     },
   ],
   previewUs: 500_000,
-  trials: ({ members, leader, balancer }) => [
+  cases: ({ members, leader, balancer }) => [
     {
       name: '',
       scenario: `\

@@ -1,7 +1,7 @@
 <!--
   The page of one puzzle. The reader sets its *knobs* (controls), and the resulting *choice* is previewed as a cluster.
-  "Run it" simulates each of the choice's *trials* (scenarios that must all pass), grades the choice, and plays back the
-  first failed trial, or else the first trial.
+  "Run it" simulates each of the choice's *cases* (scenarios that must all pass), grades the choice, and plays back the
+  first failed case, or else the first case.
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
@@ -14,7 +14,7 @@ import { player, playTo } from '../player.js';
 import { type PlayedRun, session } from '../session.js';
 import TimeCard from '../time/time-card.vue';
 import { PUZZLES } from './index.js';
-import { type Choice, firstChoice, gradeOf, type Knob, type PuzzleOutcome, type PuzzleTrial } from './puzzle.js';
+import { type Choice, firstChoice, gradeOf, type Knob, type PuzzleCase, type PuzzleOutcome } from './puzzle.js';
 import PuzzleKnob from './puzzle-knob.vue';
 import { markSolved } from './solved.js';
 
@@ -29,9 +29,9 @@ const puzzleIndex = computed(() =>
 const puzzle = computed(() => PUZZLES[puzzleIndex.value]!);
 const nextPuzzle = computed(() => PUZZLES[puzzleIndex.value + 1]);
 const choice = shallowRef<Choice>(firstChoice(puzzle.value));
-const trials = computed(() => puzzle.value.trials(choice.value));
+const cases = computed(() => puzzle.value.cases(choice.value));
 /** Undefined until the present choice has been run. */
-const results = shallowRef<readonly (PuzzleTrial & PuzzleOutcome)[]>();
+const results = shallowRef<readonly (PuzzleCase & PuzzleOutcome)[]>();
 const isJudging = ref(false);
 const grade = computed(() => results.value && gradeOf(puzzle.value, choice.value, results.value));
 const headline = computed(() => {
@@ -40,13 +40,13 @@ const headline = computed(() => {
     return `That works, but it can be done with fewer than ${counted(cost!.of(choice.value), cost!.unit)}.`;
   return grade.value === 'solved' ? 'Solved.' : 'Not yet.';
 });
-const hasStage = computed(() => session.run.value?.settings.name === puzzle.value.name && trials.value.length > 0);
+const hasStage = computed(() => session.run.value?.settings.name === puzzle.value.name && cases.value.length > 0);
 
 /** A generation counter, by which superseded attempts detect that they are stale. */
 let generation = 0;
 
-/** Simulates a trial, unless it is already shown. @returns undefined if something else has been opened meanwhile */
-async function open({ scenario }: PuzzleTrial, ownGeneration: number): Promise<PlayedRun | undefined> {
+/** Simulates a case, unless it is already shown. @returns undefined if something else has been opened meanwhile */
+async function open({ scenario }: PuzzleCase, ownGeneration: number): Promise<PlayedRun | undefined> {
   player.isPlaying.value = false;
   if (session.run.value?.text !== scenario || session.text.value !== scenario) await session.open(scenario);
   return ownGeneration === generation && session.run.value?.text === scenario ? session.run.value : undefined;
@@ -56,28 +56,28 @@ async function preview(): Promise<void> {
   const ownGeneration = ++generation;
   results.value = undefined;
   isJudging.value = false;
-  const run = trials.value[0] && (await open(trials.value[0], ownGeneration));
+  const run = cases.value[0] && (await open(cases.value[0], ownGeneration));
   if (run !== undefined) playTo(run.recording.startUs + puzzle.value.previewUs, 0);
 }
 
 async function judge(): Promise<void> {
   const ownGeneration = ++generation;
   isJudging.value = true;
-  const found: (PuzzleTrial & PuzzleOutcome)[] = [];
-  for (const trial of trials.value) {
-    const run = await open(trial, ownGeneration);
+  const found: (PuzzleCase & PuzzleOutcome)[] = [];
+  for (const puzzleCase of cases.value) {
+    const run = await open(puzzleCase, ownGeneration);
     if (run === undefined) break;
-    found.push({ ...trial, ...puzzle.value.judge(run) });
+    found.push({ ...puzzleCase, ...puzzle.value.judge(run) });
   }
   if (ownGeneration !== generation) return;
   isJudging.value = false;
-  if (found.length < trials.value.length) return;
+  if (found.length < cases.value.length) return;
   results.value = found;
   if (grade.value === 'solved') markSolved(puzzle.value.name);
-  await watchTrial(found.find(({ isPassed }) => !isPassed) ?? found[0]!);
+  await watchCase(found.find(({ isPassed }) => !isPassed) ?? found[0]!);
 }
 
-async function watchTrial(result: PuzzleTrial & PuzzleOutcome): Promise<void> {
+async function watchCase(result: PuzzleCase & PuzzleOutcome): Promise<void> {
   if ((await open(result, ++generation)) !== undefined) playTo(result.toUs, result.toUs - result.fromUs);
 }
 
@@ -112,7 +112,7 @@ onBeforeUnmount(() => {
       <form :key="puzzle.name" @submit.prevent="judge">
         <PuzzleKnob v-for="knob in puzzle.knobs" :key="knob.name" :knob="knob" :chosen="choice[knob.name]!" @pick="(value) => pick(knob, value)" />
         <div class="run">
-          <button type="submit" class="main" :disabled="trials.length === 0">{{ isJudging ? 'Running …' : 'Run it' }}</button>
+          <button type="submit" class="main" :disabled="cases.length === 0">{{ isJudging ? 'Running …' : 'Run it' }}</button>
           <details>
             <summary>A hint</summary>
             {{ puzzle.hint }}
@@ -128,7 +128,7 @@ onBeforeUnmount(() => {
                 <path :d="result.isPassed ? 'M1.5 6.5l3 3 6-7' : 'M2 2l8 8M10 2l-8 8'" />
               </svg>
               <span><b v-if="result.name">{{ result.name }}.</b> {{ result.text }}</span>
-              <button type="button" class="plain" :aria-label="`watch: ${result.name || 'the run'}`" @click="watchTrial(result)">watch</button>
+              <button type="button" class="plain" :aria-label="`watch: ${result.name || 'the run'}`" @click="watchCase(result)">watch</button>
             </li>
           </ul>
           <template v-if="grade === 'solved'">
@@ -144,7 +144,7 @@ onBeforeUnmount(() => {
         <StagePicture :look="{ isBare: puzzle.isBare, zones: puzzle.zones }" @pick="pickMember" />
         <PlayControls v-if="results" :pointed="undefined" is-fixed />
       </template>
-      <p v-else class="empty">{{ trials.length === 0 ? 'A cluster needs at least one member.' : '' }}</p>
+      <p v-else class="empty">{{ cases.length === 0 ? 'A cluster needs at least one member.' : '' }}</p>
     </section>
     <TimeCard v-if="hasStage && results" class="time" />
   </article>

@@ -20,7 +20,7 @@ export interface Puzzle {
   /** The moment that is shown while the reader chooses, from the start of the workload. */
   readonly previewUs: number;
   /** The scenarios that a choice must all pass; empty if the choice leaves no members. */
-  readonly trials: (choice: Choice) => readonly PuzzleTrial[];
+  readonly cases: (choice: Choice) => readonly PuzzleCase[];
   readonly judge: (run: JudgedRun) => PuzzleOutcome;
   /** What has to be as small as possible. No choice passes with less than `min`. */
   readonly cost?: { readonly of: (choice: Choice) => number; readonly min: number; readonly unit: string };
@@ -41,8 +41,8 @@ export interface Knob {
 /** The chosen values, by knob. */
 export type Choice = Readonly<Record<string, readonly string[]>>;
 
-export interface PuzzleTrial {
-  /** Distinguishes the trials of one choice, such as `Zone a fails`; empty if there is only one trial. */
+export interface PuzzleCase {
+  /** Distinguishes the cases of one choice, such as `Zone a fails`; empty if there is only one case. */
   readonly name: string;
   /** The scenario as YAML. */
   readonly scenario: string;
@@ -56,7 +56,7 @@ export interface PuzzleOutcome {
   readonly toUs: number;
 }
 
-/** `wasteful`: all trials pass, but the cost is above the minimum. */
+/** `wasteful`: all cases pass, but the cost is above the minimum. */
 export type Grade = 'failed' | 'wasteful' | 'solved';
 
 export function gradeOf({ cost }: Puzzle, choice: Choice, outcomes: readonly PuzzleOutcome[]): Grade {

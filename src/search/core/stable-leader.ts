@@ -4,7 +4,7 @@
  * other liveness checks would pass it.
  *
  * This is the end of a run in which `etcdsim check` tests Raft alone, after the cluster has recovered (healing.ts). Each property has
- * one *trial*: a small, scripted disturbance, and the outcome that it must have. demands.ts decides which properties apply.
+ * one small, scripted *disturbance*, and the outcome that it must have. demands.ts decides which properties apply.
  *
  * There is no clock. In a *round*, every member ticks once, and then all messages are delivered. Members that were removed do not tick.
  */
@@ -38,7 +38,7 @@ interface HealthyCluster {
   readonly followers: readonly CoreNode[];
 }
 
-export interface TrialParts {
+export interface DisturbanceParts {
   readonly cluster: CoreCluster;
   readonly network: HealedNetwork;
   /** All nodes except `down`, which takes no part. */
@@ -48,26 +48,26 @@ export interface TrialParts {
   readonly maxRounds: number;
 }
 
-/** @throws ViolationError if a trial fails */
-export function checkStableLeader(parts: TrialParts): void {
+/** @throws ViolationError if a disturbance has the wrong outcome */
+export function checkStableLeader(parts: DisturbanceParts): void {
   const { stableLeader: demanded } = parts.cluster.demands;
   if (demanded.length === 0) return;
-  const trials = new LeaderTrials(parts);
-  for (const [property, trial] of [
-    [A_LEADER_STAYS, trials.leaderStays],
-    [A_BUSY_TRANSFER_SUCCEEDS, trials.busyTransfer],
-    [NO_DISRUPTIVE_REJOIN, trials.followerRejoins],
-    [A_DEAF_LEADER_IS_REPLACED, trials.leaderGoesDeaf],
+  const disturbances = new LeaderDisturbances(parts);
+  for (const [property, disturb] of [
+    [A_LEADER_STAYS, disturbances.leaderStays],
+    [A_BUSY_TRANSFER_SUCCEEDS, disturbances.busyTransfer],
+    [NO_DISRUPTIVE_REJOIN, disturbances.followerRejoins],
+    [A_DEAF_LEADER_IS_REPLACED, disturbances.leaderGoesDeaf],
   ] as const) {
     if (!demanded.includes(property)) continue;
-    const healthy = trials.healthyCluster();
+    const healthy = disturbances.healthyCluster();
     if (healthy === undefined) return;
-    trial.call(trials, healthy);
+    disturb.call(disturbances, healthy);
   }
 }
 
-class LeaderTrials {
-  private readonly parts: TrialParts;
+class LeaderDisturbances {
+  private readonly parts: DisturbanceParts;
   private readonly cluster: CoreCluster;
   private readonly network: HealedNetwork;
   // The draws are all made at the start, so that they stay the same when a counterexample loses steps.
@@ -76,7 +76,7 @@ class LeaderTrials {
   /** Whether the busy transfer and its writes are requested at the transfer's target, which forwards them to the leader. */
   private readonly isForwarded: boolean;
 
-  constructor(parts: TrialParts) {
+  constructor(parts: DisturbanceParts) {
     this.parts = parts;
     this.cluster = parts.cluster;
     this.network = parts.network;

@@ -105,9 +105,9 @@ async function improve({
       indifference,
       maxReplications: MAX_REPLICATIONS,
       async observe(wanted) {
-        const trials = wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication }));
+        const cases = wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication }));
         // A run in which no request ends counts as slow. If none was sent, that holds for all alternatives alike.
-        return (await measureLatencies(runner, trials)).map((ms) => ms ?? today.scenario.stop.afterUs / 1000);
+        return (await measureLatencies(runner, cases)).map((ms) => ms ?? today.scenario.stop.afterUs / 1000);
       },
     });
     return challengers[best - 1];

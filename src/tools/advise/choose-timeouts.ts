@@ -98,13 +98,13 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
     indifference: INDIFFERENCE_SEC,
     maxReplications: MAX_REPLICATIONS,
     async observe(wanted) {
-      const trials = wanted.map(({ alternative, replication }) => ({
+      const outageRuns = wanted.map(({ alternative, replication }) => ({
         timeouts: alternatives[alternative]!,
         replication,
       }));
-      const outages = await measureOutages(runner, document, trials);
+      const outages = await measureOutages(runner, document, outageRuns);
       // A cluster that never had a leader to kill was without one for the whole run.
-      return trials.map(
+      return outageRuns.map(
         ({ timeouts }, i) => (outages[i] ?? (KILLS * killEveryMs(timeouts)) / 1000) * (1 + spuriousPerMonth(timeouts)),
       );
     },
@@ -119,15 +119,15 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
     ...usualTimeouts(situation),
   ]);
   // Row 0 has today's timeouts, and row 1 the new ones, if there are any.
-  const trials = named.flatMap((timeouts, row) =>
+  const outageRuns = named.flatMap((timeouts, row) =>
     Array.from({ length: row === 0 || (row === 1 && isNew) ? FRESH.count : COMPARISON_REPLICATIONS }, (_, i) => ({
       row,
       timeouts,
       replication: FRESH.from + i,
     })),
   );
-  const measured = await measureOutages(runner, document, trials);
-  const outagesOf = (row: number): ReplicationValues => measured.filter((_, i) => trials[i]!.row === row);
+  const measured = await measureOutages(runner, document, outageRuns);
+  const outagesOf = (row: number): ReplicationValues => measured.filter((_, i) => outageRuns[i]!.row === row);
   const rows = named.map((each, i): TimeoutsRow => {
     const outages = outagesOf(i).filter((outage) => outage !== undefined);
     return {

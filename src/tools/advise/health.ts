@@ -69,8 +69,8 @@ export async function measureHealth(
 ): Promise<Health> {
   const runFor = async (seconds: number, times: number): Promise<Health> => {
     const timed = withRunTime(changed(document, { expect: undefined }), seconds);
-    const trials = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
-    const health = healthOf(await runner.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
+    const runs = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
+    const health = healthOf(await runner.results(runs.map((run) => ({ ...run, probe: 'health' }))), scenario);
     onHealth?.(health);
     return health;
   };

@@ -30,35 +30,35 @@ export async function chooseRunSec(runner: Runner, document: Document): Promise<
 /** The replications of every latency that is shown. Their seeds played no part in choosing a change, which avoids selection bias. */
 export const FRESH_REPLICATIONS: readonly number[] = Array.from({ length: 8 }, (_, i) => 1000 + i);
 
-export interface LatencyTrial {
+export interface LatencyCase {
   readonly document: Document;
   readonly scenario: ResolvedScenario;
   readonly replication: number;
 }
 
 /**
- * The mean request latency of each trial, ms; undefined for a trial in which no request ended.
+ * The mean request latency of each case, ms; undefined for a case in which no request ended.
  *
  * A run is too short to meet a slow phase. So a second run keeps one disk slow throughout, preferably the leader's. With
  * `share` as the share of time in slow phases, the result is (1 - share) * usual latency + share * slow latency.
  */
-export async function measureLatencies(runner: Runner, trials: readonly LatencyTrial[]): Promise<ReplicationValues> {
-  const weightedRuns = trials.flatMap(({ document, scenario, replication }, trial) => {
+export async function measureLatencies(runner: Runner, cases: readonly LatencyCase[]): Promise<ReplicationValues> {
+  const weightedRuns = cases.flatMap(({ document, scenario, replication }, index) => {
     const phases = slowPhasesOf(scenario);
-    const usual = { trial, weight: 1 - (phases?.share ?? 0), document: withSteadyDisks(document), replication };
+    const usual = { index, weight: 1 - (phases?.share ?? 0), document: withSteadyDisks(document), replication };
     if (phases === undefined) return [usual];
-    return [usual, { trial, weight: phases.share, document: withSteadyDisks(document, phases.member), replication }];
+    return [usual, { index, weight: phases.share, document: withSteadyDisks(document, phases.member), replication }];
   });
   const samples = await runner.run(weightedRuns.map((run) => ({ ...run, probe: 'latencies' })));
-  return trials.map(({ scenario }, trial) => {
-    const runsOfTrial = weightedRuns.flatMap((run, i) =>
-      run.trial === trial ? [{ ...run, latencies: latenciesOf(samples[i]!) }] : [],
+  return cases.map(({ scenario }, index) => {
+    const runsOfCase = weightedRuns.flatMap((run, i) =>
+      run.index === index ? [{ ...run, latencies: latenciesOf(samples[i]!) }] : [],
     );
-    if (runsOfTrial[0]!.latencies.length === 0) return undefined;
+    if (runsOfCase[0]!.latencies.length === 0) return undefined;
     // Requests that a slow phase holds up until the end have waited about as long as the run is.
     const meanMs = (latencies: readonly number[]): number =>
       latencies.length > 0 ? mean(latencies) : scenario.stop.afterUs / 1000;
-    return runsOfTrial.reduce((total, { weight, latencies }) => total + weight * meanMs(latencies), 0);
+    return runsOfCase.reduce((total, { weight, latencies }) => total + weight * meanMs(latencies), 0);
   });
 }
 

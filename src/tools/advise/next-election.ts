@@ -107,11 +107,11 @@ async function latencyByLeader(
   { voters, step, replications }: LeaderRuns,
   { runner, check }: Pick<NextElectionOptions, 'runner' | 'check'>,
 ): Promise<number[]> {
-  const trials = voters.flatMap((leader) => {
+  const cases = voters.flatMap((leader) => {
     const led = check(changed(step.document, { 'cluster.leader': leader })) ?? step;
     return replications.map((replication) => ({ ...led, replication }));
   });
   // A run in which no request ends counts as slow.
-  const all = (await measureLatencies(runner, trials)).map((ms) => ms ?? step.scenario.stop.afterUs / 1000);
+  const all = (await measureLatencies(runner, cases)).map((ms) => ms ?? step.scenario.stop.afterUs / 1000);
   return voters.map(() => mean(all.splice(0, replications.length)));
 }

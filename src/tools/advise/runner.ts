@@ -28,16 +28,16 @@ export class Runner {
     return this.study.runs;
   }
 
-  /** @returns what each trial's probe observed, in the order of the trials */
-  async run(trials: readonly ProbeRun[]): Promise<readonly ProbeSamples[]> {
-    return (await this.results(trials)).map(({ samples }) => samples);
+  /** @returns what each run's probe observed, in the order of the runs */
+  async run(runs: readonly ProbeRun[]): Promise<readonly ProbeSamples[]> {
+    return (await this.results(runs)).map(({ samples }) => samples);
   }
 
   /** Like `run`, but returns each run's metrics beside its samples. */
-  async results(trials: readonly ProbeRun[]): Promise<readonly ProbeResult[]> {
-    const jobs = trials.map(({ document, ...trial }) => ({
+  async results(runs: readonly ProbeRun[]): Promise<readonly ProbeResult[]> {
+    const jobs = runs.map(({ document, ...run }) => ({
       ...this.origin,
-      ...trial,
+      ...run,
       text: JSON.stringify(document),
       set: [],
     }));

@@ -26,7 +26,7 @@ import { isOfDrill, labelValues } from '../../run/measuring/metric-key.js';
 import { asSettings } from '../../scenario/change.js';
 import type { Setting } from '../../scenario/index.js';
 import { startsOverQuota } from '../../scenario/resolve.js';
-import { strainOf, type Trials, type VariantResult } from './trials.js';
+import { strainOf, type VariantResult, type VariantRunner } from './variant-runner.js';
 
 /** A change that gives much more of one resource. */
 export interface Relief extends Adjustment {
@@ -55,7 +55,7 @@ const FRESH = [firstReplications(3, 1000), firstReplications(5, 1003)];
  * A resource that the failing run shows to be used up is tried first, and spares the runs for the others.
  */
 export async function findBottleneck(
-  trials: Trials,
+  runner: VariantRunner,
   failing: VariantResult,
   scenario: Adjustable,
 ): Promise<Bottleneck> {
@@ -65,26 +65,26 @@ export async function findBottleneck(
     ...some.flatMap(({ set }) => asSettings(set)),
   ];
   /** The strain of the assertions that do not pass without a relief. */
-  const strain = (trial: VariantResult): number => strainOf(trial, (i) => failing.readings[i]!.finding !== undefined);
+  const strain = (result: VariantResult): number => strainOf(result, (i) => failing.readings[i]!.finding !== undefined);
   /** Runs each combination of reliefs once, with the seed that failed worst. */
   const screen = (choices: readonly (readonly Relief[])[]) =>
-    trials.run(choices.map(setWith), [failing.worst.replication]);
+    runner.run(choices.map(setWith), [failing.worst.replication]);
   const unrelievedStrains: number[] = [];
-  const strains = ({ set, runs }: VariantResult): number[] => runs.map((run) => strain(trials.judgeRuns(set, [run])));
+  const strains = ({ set, runs }: VariantResult): number[] => runs.map((run) => strain(runner.judgeRuns(set, [run])));
 
   /**
    * Tests reliefs on fresh seeds. All runs must pass and, unless the resources were visibly used up, have a clearly lower
    * strain.
    */
   const confirm = async (reliefs: readonly Relief[]): Promise<Bottleneck | undefined> => {
-    let relieved = trials.judgeRuns(setWith(reliefs), []);
+    let relieved = runner.judgeRuns(setWith(reliefs), []);
     for (const replications of FRESH) {
-      const [more] = await trials.run([relieved.set], replications);
-      relieved = trials.judgeRuns(relieved.set, [...relieved.runs, ...more!.runs]);
+      const [more] = await runner.run([relieved.set], replications);
+      relieved = runner.judgeRuns(relieved.set, [...relieved.runs, ...more!.runs]);
       if (!relieved.passes) return undefined;
       if (reliefs.every(({ isUsedUp }) => isUsedUp)) return { reliefs, relieved };
       if (unrelievedStrains.length < relieved.runs.length)
-        unrelievedStrains.push(...strains((await trials.run([failing.set], replications, 'whole'))[0]!));
+        unrelievedStrains.push(...strains((await runner.run([failing.set], replications, 'whole'))[0]!));
       const after = strains(relieved);
       const before = unrelievedStrains.slice(0, after.length);
       const isSignificant = confidenceInterval(before.map((each, i) => each - after[i]!)).ciLow > 0;

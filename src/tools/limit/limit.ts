@@ -11,7 +11,7 @@ import { csv } from '../../report/csv.js';
 import type { Bottleneck } from './bottleneck.js';
 import type { Point, SearchRange } from './range.js';
 import { bracketsOf, isMaximum, mainBracket, type Tried } from './search.js';
-import { isStopped, type VariantResult } from './trials.js';
+import { isStopped, type VariantResult } from './variant-runner.js';
 
 /** One value of the setting, with the results of its runs. */
 export interface TriedValue extends Tried, VariantResult {
@@ -117,8 +117,8 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
   const { range, tried, bottleneck } = limit;
   const { passes, fails } = endsOf(limit);
   const number = (point: Point | undefined) => inUnit(limit, point);
-  const readings = (trial: VariantResult) =>
-    trial.readings.map(({ assertion, worst = null, unit, threshold = null, finding, isLowerBound }) => ({
+  const readings = (result: VariantResult) =>
+    result.readings.map(({ assertion, worst = null, unit, threshold = null, finding, isLowerBound }) => ({
       assertion: assertion.text,
       metric: assertion.metric,
       unit,

@@ -15,7 +15,7 @@ import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';
 import { limitAnswer } from './answer.js';
 import { checkedValues, endsOf, type Limit } from './limit.js';
-import { isStopped, type VariantResult } from './trials.js';
+import { isStopped, type VariantResult } from './variant-runner.js';
 import { metricText, outcomeText, pointText, quantityText, readingText, settingName, thresholdText } from './words.js';
 
 /**
@@ -58,12 +58,12 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
 export function limitReport(limit: Limit, text: string): ReportOfCommand {
   const { range, tried, bottleneck, replications } = limit;
   const content = new RunList();
-  const rowOf = (name: string, trial: VariantResult): SectionRow => ({
+  const rowOf = (name: string, result: VariantResult): SectionRow => ({
     cells: [
-      { text: name, run: content.add(text, trial.set) },
-      ...trial.readings.map(readingText),
-      String(trial.runs.length),
-      { text: outcomeText(trial), look: 'text' },
+      { text: name, run: content.add(text, result.set) },
+      ...result.readings.map(readingText),
+      String(result.runs.length),
+      { text: outcomeText(result), look: 'text' },
     ],
   });
   const rows = tried.map((each) => rowOf(pointText(each), each));

@@ -14,7 +14,7 @@ import { boundText } from '../../report/numbers.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';
-import { type AssertionReading, STOPPED, type VariantResult } from './trials.js';
+import { type AssertionReading, STOPPED, type VariantResult } from './variant-runner.js';
 
 /** Names for settings whose last key is too vague. The others are named after that key, as in sweeps. */
 const QUANTITIES: Readonly<Record<string, string>> = {

@@ -62,7 +62,7 @@ const TIMEOUT_US = 3_600_000_000;
  * Model: the elections in the `raft-paper` and `availsim` suites run without clients, and members exchange individual packets
  * instead of using peer streams. In reality, a vote arrives later if its stream is down.
  */
-export class ElectionTrials {
+export class ElectionSeries {
   private readonly scenario: ResolvedScenario;
   private readonly conditions: ElectionConditions;
   private readonly simulator: Simulator;

@@ -116,7 +116,7 @@ export function medianInterval(values: readonly number[]): Interval {
   };
 }
 
-/** `count` of `n` independent trials as a share, 0..1, with Wilson's interval. @param z normal quantile; default: 95 % */
+/** `count` of `n` independent samples as a share, 0..1, with Wilson's interval. @param z normal quantile; default: 95 % */
 export function shareInterval(count: number, n: number, z = 1.96): Interval {
   const share = count / n;
   const square = z * z;

@@ -69,7 +69,7 @@ test.each([
   const puzzle = PUZZLES.find(({ name }) => name === 'lost-zone')!;
   const counts = ['0', '1', '2', '3'];
   const choices = counts.flatMap((a) => counts.flatMap((b) => counts.map((c) => ({ a: [a], b: [b], c: [c] }))));
-  for (const { scenario } of choices.flatMap(puzzle.trials)) {
+  for (const { scenario } of choices.flatMap(puzzle.cases)) {
     const parsed = parseScenario(scenario, 't.yaml');
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
     const found = arrange(parsed.scenario, size, puzzle);

@@ -11,7 +11,7 @@ import { checkSchedule } from '../../../src/tools/check/check-safety.js';
 import { waivedProperties } from '../../../src/tools/check/waivers.js';
 import { Script } from './script.js';
 
-/** Clusters without any fault, whose seeds draw different timeouts and different forms of the trials. */
+/** Clusters without any fault, whose seeds draw different timeouts and different forms of the disturbances. */
 function quietRuns(settings: Partial<CoreSettings>, more: Partial<CoreSchedule> = {}): CoreSchedule[] {
   return Array.from({ length: 16 }, (_, seed) => ({ ...new Script(settings).healed, seed, ...more }));
 }

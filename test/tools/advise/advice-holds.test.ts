@@ -29,7 +29,7 @@ describe('advice for generated clusters', () => {
     async () => {
       const misses: string[] = [];
       for (let seed = 1; seed <= CLUSTERS; seed++) {
-        const { holds, words } = await trial(seed, study);
+        const { holds, words } = await checkAdvice(seed, study);
         if (TABLE) appendFileSync(TABLE, `${holds ? 'ok  ' : 'MISS'} ${words}\n`);
         if (!holds) misses.push(words);
       }
@@ -40,7 +40,7 @@ describe('advice for generated clusters', () => {
   );
 });
 
-async function trial(seed: number, study: Study) {
+async function checkAdvice(seed: number, study: Study) {
   const document = generatedCluster(seed);
   const runner = new Runner(study, { fileName: 'cluster', folder: undefined, plugIns: [] });
   const { changes, runs } = await advise({ runner, document, choices: SHIPPED_CHOICES, goal: 'mix' });

@@ -1,14 +1,14 @@
 // @module-tag long
 import { describe, expect, it, test } from 'vitest';
-import { type ElectionConditions, ElectionTrials } from '../../../src/tools/reproduce/election-trials.js';
+import { type ElectionConditions, ElectionSeries } from '../../../src/tools/reproduce/election-trials.js';
 import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.js';
 import { splitVoteProbability } from '../../../src/tools/reproduce/suites/availsim.js';
 import { raftPaper, raftPaperWith, readCurves } from '../../../src/tools/reproduce/suites/raft-paper.js';
 
 const reference = process.env['ETCDSIM_REFERENCE'];
 
-function trials(name: string, conditions: ElectionConditions, set: Record<string, string> = {}, seed = 'test') {
-  return new ElectionTrials(shippedScenario(`reproduce/${name}`, set), conditions, seed);
+function series(name: string, conditions: ElectionConditions, set: Record<string, string> = {}, seed = 'test') {
+  return new ElectionSeries(shippedScenario(`reproduce/${name}`, set), conditions, seed);
 }
 
 const FRESH = { down: 1, logs: 'equal', start: 'fresh' } as const;
@@ -19,9 +19,9 @@ test('the formula for the split-vote probability matches the published examples'
   expect(splitVoteProbability(5, 4, 0.2)).toBeCloseTo(0.181, 3);
 });
 
-describe('election trials', () => {
+describe('a series of elections', () => {
   it('an election without a split vote takes one election timeout plus one round trip', () => {
-    const elections = trials('availsim', FRESH, { 'network.base-latency': '1ms' }).run(500);
+    const elections = series('availsim', FRESH, { 'network.base-latency': '1ms' }).run(500);
     for (const { electedMs, heardMs, terms } of elections) {
       expect(terms).toBeGreaterThanOrEqual(1);
       if (terms > 1) continue;
@@ -34,13 +34,13 @@ describe('election trials', () => {
 
   it('nearly equal timeouts make every election take more than one term', () => {
     const narrow = { 'network.base-latency': '100ms', 'cluster.raft.election-timeout-max': '310ms' };
-    const elections = trials('availsim', FRESH, narrow).run(20);
+    const elections = series('availsim', FRESH, narrow).run(20);
     expect(elections.every(({ terms }) => terms > 1)).toBe(true);
   });
 
   it('elections take over 20 % longer and split more votes with two of five members down', () => {
     const withDown = (down: number) => {
-      const elections = trials('availsim', { ...FRESH, down }).run(400);
+      const elections = series('availsim', { ...FRESH, down }).run(400);
       const meanMs = elections.reduce((sum, { electedMs }) => sum + electedMs, 0) / elections.length;
       return { meanMs, splits: elections.filter(({ terms }) => terms > 1).length };
     };
@@ -51,7 +51,7 @@ describe('election trials', () => {
 
   it('results are identical for the same seed and differ between seeds', () => {
     const run = (seed: string) =>
-      trials('raft-paper', { down: 1, logs: 'different', start: 'heartbeat' }, {}, seed).run(20);
+      series('raft-paper', { down: 1, logs: 'different', start: 'heartbeat' }, {}, seed).run(20);
     expect(run('a')).toEqual(run('a'));
     expect(run('a')).not.toEqual(run('b'));
   });
@@ -60,7 +60,7 @@ describe('election trials', () => {
     const conditions = { down: 1, logs: 'equal', start: 'heartbeat' } as const;
     const slow = { 'network.base-latency': '40ms', 'cluster.disk.fsync': '0ms' };
     const fastest = Math.min(
-      ...trials('raft-paper', conditions, slow)
+      ...series('raft-paper', conditions, slow)
         .run(1000)
         .map(({ heardMs }) => heardMs),
     );
@@ -74,7 +74,7 @@ describe('election trials', () => {
     const conditions = { down: 1, logs: 'equal', start: 'heartbeat' } as const;
     const fastest = (fsync: string) =>
       Math.min(
-        ...trials('raft-paper', conditions, { 'cluster.disk.fsync': fsync, 'network.base-latency': '0ms' })
+        ...series('raft-paper', conditions, { 'cluster.disk.fsync': fsync, 'network.base-latency': '0ms' })
           .run(300)
           .map(({ heardMs, terms }) => (terms === 1 ? heardMs : Number.POSITIVE_INFINITY)),
       );
@@ -90,7 +90,7 @@ describe('the raft-paper suite', () => {
   });
 
   it.skipIf(reference === undefined)('matches every curve in the reference data', async () => {
-    // This uses fewer trials than the published results, which `npm run results` compares.
+    // This uses fewer elections than the published results, which `npm run results` compares.
     const { rows, notes } = await runSuite(raftPaperWith(4000), { reference });
     expect(rows.map(({ status }) => status)).toEqual(rows.map(() => 'ok'));
     expect(rows.length).toBe(19);

@@ -8,7 +8,7 @@
 
 import type { FigureSeries } from '../../../run/result.js';
 import { mean, quantile } from '../../../run/statistics/statistics.js';
-import { type ElectionConditions, ElectionTrials } from '../election-trials.js';
+import { type ElectionConditions, ElectionSeries } from '../election-trials.js';
 import { average, type Results, shareInterval } from '../results.js';
 import type { Cell, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
@@ -43,7 +43,7 @@ const elections = (conditions: Omit<ElectionConditions, 'start'>, count: number,
   set,
   simulate: (scenario) => {
     const seed = [scenario.seed, conditions.down, conditions.logs, ...Object.values(set)].join('/');
-    return new ElectionTrials(scenario, { ...conditions, start: 'fresh' }, seed).run(count);
+    return new ElectionSeries(scenario, { ...conditions, start: 'fresh' }, seed).run(count);
   },
 });
 

@@ -14,7 +14,7 @@ import {
   median,
   quantile,
 } from '../../../run/statistics/statistics.js';
-import { ElectionTrials } from '../election-trials.js';
+import { ElectionSeries } from '../election-trials.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, RawDataSuite } from '../suite.js';
 
@@ -24,7 +24,7 @@ const UNMEASURED = ['12-24', '25-50', '100-200', '150-151', '150-175', '150-200'
 /** How many elections those ranges get, as a share of a measured range's: more if the paper's text quotes a value. */
 const [UNMEASURED_SHARE, QUOTED_SHARE] = [1 / 5, 1 / 2];
 /** The paper's elections per range. */
-const TRIALS = 1_000;
+const ELECTIONS_PER_SERIES = 1_000;
 const QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99];
 /** The quantiles that are compared, each with the relative difference that chance may cause at the paper's sample size. */
 const JUDGED_QUANTILES = [
@@ -47,7 +47,7 @@ const elections = (range: string, count: number): Runs => ({
   set: settingsOf(range),
   simulate: (scenario) => {
     const conditions = { down: 1, logs: 'different', start: 'heartbeat' } as const;
-    return new ElectionTrials(scenario, conditions, `${scenario.seed}/${range}`).run(count);
+    return new ElectionSeries(scenario, conditions, `${scenario.seed}/${range}`).run(count);
   },
 });
 
@@ -64,8 +64,8 @@ function withCurveError(distance: number, n: number): Interval {
 
 /** Splits the times into series of the paper's size, and returns the median of their maxima. */
 function longestOf(times: readonly number[]): number {
-  const series = Array.from({ length: Math.floor(times.length / TRIALS) }, (_, i) => {
-    return Math.max(...times.slice(i * TRIALS, (i + 1) * TRIALS));
+  const series = Array.from({ length: Math.floor(times.length / ELECTIONS_PER_SERIES) }, (_, i) => {
+    return Math.max(...times.slice(i * ELECTIONS_PER_SERIES, (i + 1) * ELECTIONS_PER_SERIES));
   });
   return median(series);
 }

@@ -1,6 +1,6 @@
 /*
- * One *trial* of `etcdsim check --balancer`: clients use a balancer (the *policy*) against fake members, which fail and recover
- * as a *plan* says.
+ * One *contract run* of `etcdsim check --balancer`: clients use a balancer (the *policy*) against fake members, which fail
+ * and recover as a *plan* says.
  *
  * A `Guard` wraps the policy, and throws a PlugInError when a rule is broken. This file checks four rules itself: no call stays
  * queued while a member is up (B6), calls and watches recover after the last fault (B7, B14), and status is polled at most once
@@ -28,7 +28,7 @@ export interface Plan {
   readonly memberChanges: readonly MemberChange[];
 }
 
-export interface TrialOptions {
+export interface ContractRunOptions {
   readonly policy: PickerPolicy;
   readonly options: Readonly<Record<string, unknown>>;
   readonly plan: Plan;
@@ -72,7 +72,7 @@ const CLIENT: Omit<ClientConfig, 'balancer'> = {
 };
 
 /** Two clients use the policy while members fail and recover. Ends when it breaks a rule (B1, ...) of docs/studies/balancers.md. */
-export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions): ContractRun {
+export function runContract({ policy, options, plan, seed, watchdog }: ContractRunOptions): ContractRun {
   // Build the members, and a client program whose picks and status polls are recorded.
   const simulator = new Simulator(seed);
   const network = new Network(simulator, {
