@@ -240,7 +240,7 @@ const PROBE_FLOOR_US = 8_000;
  */
 class SpuriousTimeout {
   private readonly rtt: RttEstimate;
-  // These fields describe the latest *episode*: the time from sending a segment that will time out until its acknowledgement.
+  // These fields describe the latest segment that will time out, from its sending until its acknowledgement.
   /** When the tail loss probe is sent. The silence begins `rtoUs` later, and ends at `firstAckUs`. */
   private probeUs = 0;
   /** When the oldest segment would time out; the probe is sent no later. */
@@ -266,7 +266,7 @@ class SpuriousTimeout {
     }
     const rttUs = ackUs - nowUs;
     // No timeout is shorter than the minimum.
-    if (rttUs > MIN_RTO_US) this.beginEpisodeIfLate(nowUs, ackUs);
+    if (rttUs > MIN_RTO_US) this.trackIfLate(nowUs, ackUs);
     this.rtt.sample(rttUs);
   }
 
@@ -275,8 +275,8 @@ class SpuriousTimeout {
     if (nowUs < this.probeUs) this.probeUs = Math.min(nowUs + this.probeDelayUs, this.oldestTimeoutUs);
   }
 
-  /** Begins an episode if the acknowledgement comes after the timeout. */
-  private beginEpisodeIfLate(nowUs: number, ackUs: number): void {
+  /** Begins to track the segment if its acknowledgement comes after the timeout. */
+  private trackIfLate(nowUs: number, ackUs: number): void {
     const { timeoutUs, smoothedUs } = this.rtt;
     if (ackUs - nowUs <= timeoutUs) return;
     this.rtoUs = timeoutUs;

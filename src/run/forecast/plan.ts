@@ -1,13 +1,13 @@
 /*
  * Plans a data set for training a classifier of the leader's state (idle, delayed, overloaded, or both).
  *
- * An *episode* is a period with one known state, and a *session* is a series of episodes on one cluster. A *regime* is another
- * kind of fault, such as a slow disk, that an episode can have instead. Names that end in `S` are in seconds.
+ * A *session* is a series of training episodes on one cluster. A *regime* is another kind of fault, such as a slow disk,
+ * that an episode can have instead. Names that end in `S` are in seconds.
  */
 
 import { type Stream, Streams } from '../../engine/index.js';
 import type { LeaderCondition } from '../../model/forecast/features.js';
-import type { EpisodeSetting, IntegerRange, Regime, TrainingEpisode } from './episode.js';
+import type { IntegerRange, Regime, TrainingEpisode, TrainingSetting } from './training-episode.js';
 
 export interface RecordingSession {
   readonly number: number;
@@ -32,7 +32,7 @@ export const LEAD_IN_SEC = 10;
  * Each group of four episodes has every state once, in random order, so that no state is rare. Regimes take turns in the
  * same way. A session's draws depend only on its number and the seed.
  */
-export function planSessions(setting: EpisodeSetting, episodes: number, seed: string): RecordingSession[] {
+export function planSessions(setting: TrainingSetting, episodes: number, seed: string): RecordingSession[] {
   const streams = new Streams(`${seed}/forecast/${setting.name}`);
   const sessions: RecordingSession[] = [];
   for (let number = 0; number * setting.episodesPerSession < episodes; number++) {
@@ -60,7 +60,7 @@ function drawKinds(regimes: readonly Regime[], count: number, draws: Stream): Ki
   return kinds.slice(0, count);
 }
 
-function drawEpisode(setting: EpisodeSetting, { state, regime }: Kind, draws: Stream) {
+function drawEpisode(setting: TrainingSetting, { state, regime }: Kind, draws: Stream) {
   // All values are drawn even if they are not needed, so that episodes of different states differ in nothing else.
   const delayMs = Math.round(drawWithin(setting.delayMs, draws) / 10) * 10;
   const clients = drawWithin(setting.clients, draws);

@@ -1,9 +1,9 @@
 /*
  * Simulates one session of training data for a classifier of the leader's state (idle, delayed, overloaded, or both).
  *
- * A *session* is a series of episodes on one cluster. An *episode* is a period in which known faults affect one member, the
- * *target*. Its *regime* names any unusual fault, such as a slow disk. Each scrape of the leader gives one labelled row, whose
- * features are rates over the *window* that ends with that scrape. Names that end in `S` are in seconds.
+ * A *session* is a series of training episodes on one cluster. An episode's faults affect one member, the *target*. Its
+ * *regime* names any unusual fault, such as a slow disk. Each scrape of the leader gives one labelled row, whose features
+ * are rates over the *window* that ends with that scrape. Names that end in `S` are in seconds.
  */
 
 import { invariant } from '../../engine/index.js';
@@ -19,9 +19,9 @@ import { BackgroundTraffic } from '../background-traffic.js';
 import { Cluster } from '../cluster.js';
 import { OverloadTool } from '../overload-tool.js';
 import { settle } from '../settle.js';
-import type { EpisodeSetting, TrainingEpisode } from './episode.js';
 import { Monitor, monitorHost } from './monitor.js';
 import type { RecordingSession } from './plan.js';
+import type { TrainingEpisode, TrainingSetting } from './training-episode.js';
 
 /** One scrape of the leader in an episode. */
 export interface WindowRow {
@@ -54,7 +54,7 @@ const LOSS_RATIO = 0.05;
 /** Runs a session's episodes on a new cluster, and returns one row per scrape. */
 export function runSession(
   scenario: ResolvedScenario,
-  setting: EpisodeSetting,
+  setting: TrainingSetting,
   { number, episodes }: RecordingSession,
   seed: string,
 ) {
@@ -157,7 +157,7 @@ function inject(
   overload: OverloadTool,
   target: Member,
   { regime, delayMs, clients, inFlight }: TrainingEpisode,
-  { readsPerClient, connections = clients }: EpisodeSetting,
+  { readsPerClient, connections = clients }: TrainingSetting,
 ): () => void {
   const { simulator, members } = cluster;
   const undos: (() => void)[] = [];

@@ -2,8 +2,8 @@
  * `etcdsim forecast dataset`: simulates training data for classifiers of the leader's state (idle, delayed, overloaded or
  * both).
  *
- * An *episode* is a period in one state, and a *setting* is a named recipe for episodes. A *window* is one sample: the rates of
- * the leader's Prometheus counters over a few seconds.
+ * A *setting* is a named recipe for training episodes. A *window* is one sample: the rates of the leader's Prometheus
+ * counters over a few seconds.
  */
 
 import type { OptionsOf } from '../../cli/command.js';
@@ -13,7 +13,7 @@ import { print, printText } from '../../cli/output/output.js';
 import { OutFolder } from '../../cli/output/results.js';
 import { version } from '../../cli/package-info.js';
 import type { Session } from '../../cli/session.js';
-import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
 import { countedInDigits } from '../../words/number.js';
 import type { dataSetCommand } from './command-dataset.js';
 import { makeDataSet } from './data-set.js';
@@ -24,7 +24,7 @@ export default async function makeDataSetFiles(
 ): Promise<void> {
   const out = await OutFolder.at(options, { owner: 'forecast-dataset' });
   session.onInterrupt(endAtOnce);
-  const setting = EPISODE_SETTINGS.find(({ name }) => name === options.setting)!;
+  const setting = TRAINING_SETTINGS.find(({ name }) => name === options.setting)!;
   const { windowsCsv, episodesCsv, scenario, summary } = await makeDataSet({ setting, episodes, seed, jobs });
   if (out.folder === undefined) {
     await print(windowsCsv);

@@ -1,8 +1,8 @@
 /*
  * `etcdsim forecast evaluate`: scores classifiers of the leader's state (idle, delayed, overloaded or both).
  *
- * A *window* is one sample: the rates of the leader's counters over a few seconds. An *episode* is a period in one state, and a
- * *setting* is a named recipe for simulating episodes. A *verdict* is the predicted state of a window beside its true state.
+ * A *window* is one sample: the rates of the leader's counters over a few seconds. A *setting* is a named recipe for
+ * training episodes. A *verdict* is the predicted state of a window beside its true state.
  * The baseline `persistence` predicts the true state of the previous window.
  */
 
@@ -23,7 +23,7 @@ import { nearestNeighbour } from '../../model/forecast/nearest-neighbour.js';
 import { readModel } from '../../model/forecast/read-model.js';
 import { thresholdRule } from '../../model/forecast/threshold-rule.js';
 import type { Colors } from '../../report/table.js';
-import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
 import { listed } from '../../words/list.js';
 import type { evaluateCommand } from './command-evaluate.js';
 import { MODEL_KINDS } from './command-train.js';
@@ -60,7 +60,7 @@ export default async function evaluateModels(
   }
 
   // Load the models.
-  const setting = EPISODE_SETTINGS.find(({ name }) => name === options.setting)!;
+  const setting = TRAINING_SETTINGS.find(({ name }) => name === options.setting)!;
   const episodes = options.episodes ?? setting.episodes;
   // There are no models for the setting `regimes`, whose clusters are those of `recorded`.
   const trainedOn = setting.name === 'regimes' ? 'recorded' : setting.name;

@@ -2,17 +2,17 @@ import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { jobsOption, outOption } from '../../cli/options.js';
-import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
 
-/** `etcdsim forecast dataset`: simulates episodes with faults and records the leader's counters. */
+/** `etcdsim forecast dataset`: simulates training episodes with faults and records the leader's counters. */
 export const dataSetCommand = () =>
   newCommand('dataset')
     .description(
       'Simulates episodes in which the leader is idle, delayed, overloaded or both, and records its counters.',
     )
     .addOption(
-      new Option('--setting <name>', EPISODE_SETTINGS.map(({ name, summary }) => `${name}: ${summary}`).join('; '))
-        .choices(EPISODE_SETTINGS.map(({ name }) => name))
+      new Option('--setting <name>', TRAINING_SETTINGS.map(({ name, summary }) => `${name}: ${summary}`).join('; '))
+        .choices(TRAINING_SETTINGS.map(({ name }) => name))
         .default('thesis'),
     )
     .option(

@@ -1,14 +1,13 @@
 /*
  * The options of `etcdsim forecast evaluate`. Its classifiers tell whether the leader is idle, delayed, overloaded or both,
- * from a *window*: a few seconds of the leader's counters. An *episode* is a period in one state, and a *setting* is a recipe
- * for episodes.
+ * from a *window*: a few seconds of the leader's counters. A *setting* is a recipe for training episodes.
  */
 
 import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
 import { formatOption, jobsOption, outOption } from '../../cli/options.js';
-import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
 
 /** Seed of the episodes that models are judged on. No model that ships was trained on them. */
 const UNSEEN_SEED = 'unseen';
@@ -21,7 +20,7 @@ export const evaluateCommand = () =>
     .option('--data <file>', 'a simulated or real data set to score on; default: simulates new episodes')
     .addOption(
       new Option('--setting <name>', 'the kind of episodes to simulate, which also selects the default models')
-        .choices(EPISODE_SETTINGS.map(({ name }) => name))
+        .choices(TRAINING_SETTINGS.map(({ name }) => name))
         .default('thesis'),
     )
     .option('--episodes <n>', 'number of new episodes; the default depends on --setting', positiveCount)

@@ -1,6 +1,6 @@
 /*
  * The options of `etcdsim forecast train`. Its classifiers tell whether the leader is idle, delayed, overloaded or both, from a
- * *window*: a few seconds of the leader's counters. An *episode* is a period in one state. `ann` is a neural network.
+ * *window*: a few seconds of the leader's counters. `ann` is a neural network.
  */
 
 import { join } from 'node:path';

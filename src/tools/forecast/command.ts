@@ -2,7 +2,7 @@
  * `etcdsim forecast`: the tools around the thesis's forecaster, a classifier that tells from a leader's metrics whether it is in
  * trouble. Each subcommand has a file command-NAME.ts and a file action-NAME.ts.
  *
- * `dataset` simulates labelled episodes, `train` fits a classifier to them, and `evaluate` scores classifiers. `value` asks what
+ * `dataset` simulates training episodes, `train` fits a classifier to them, and `evaluate` scores classifiers. `value` asks what
  * users gain when leadership moves on an alarm. The forecaster that runs inside a simulation is in run/forecast/.
  */
 

@@ -1,8 +1,8 @@
 /*
  * Formats the scores of classifiers of the leader's state (idle, delayed, overloaded or both) as tables, CSV and model cards.
  *
- * A *window* is one sample: the rates of five of the leader's counters over a few seconds. An *episode* is a period in one
- * state. The *repeats* resample the episodes, to show how much F1 varies.
+ * A *window* is one sample: the rates of five of the leader's counters over a few seconds. The *repeats* resample the
+ * training episodes, to show how much F1 varies.
  */
 
 import { stringify } from 'csv-stringify/sync';

@@ -1,9 +1,8 @@
 /*
  * Scores classifiers of the leader's state: 0 idle, 1 delayed, 2 overloaded, 3 both.
  *
- * A *window* is one sample: the rates of the leader's counters over a few seconds. An *episode* is a period in one state. A
- * *verdict* is the `Classification` of one window. A *repeat* is one resampling of the episodes, to show how much a score
- * varies.
+ * A *window* is one sample: the rates of the leader's counters over a few seconds. A *verdict* is the `Classification` of
+ * one window. A *repeat* is one resampling of the training episodes, to show how much a score varies.
  */
 
 import { sum } from 'd3-array';

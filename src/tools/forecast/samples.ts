@@ -1,7 +1,7 @@
 /*
  * Reads the CSV data sets for classifiers of the leader's state: 0 idle, 1 delayed, 2 overloaded, 3 both.
  *
- * Each row is a *window*: the rates of the leader's counters over a few seconds. An *episode* is a period in one state.
+ * Each row is a *window*: the rates of the leader's counters over a few seconds of a training episode.
  */
 
 import { isErrorValue, type Row, tablesIn } from '../../cli/table.js';

@@ -1,13 +1,13 @@
 import { invariant } from '../../engine/index.js';
 import { jobHandler } from '../../host/jobs/job.js';
-import type { EpisodeSetting } from '../../run/forecast/episode.js';
 import type { RecordingSession } from '../../run/forecast/plan.js';
 import { runSession, type SessionResult } from '../../run/forecast/session.js';
+import type { TrainingSetting } from '../../run/forecast/training-episode.js';
 import { parseScenario } from '../../scenario/index.js';
 
-/** Everything that a thread needs to run one session of episodes: plain data. */
+/** Everything that a thread needs to run one session of training episodes: plain data. */
 export interface SessionJob {
-  readonly setting: EpisodeSetting;
+  readonly setting: TrainingSetting;
   /** The scenario's text. */
   readonly text: string;
   readonly fileName: string;

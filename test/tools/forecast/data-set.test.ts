@@ -2,16 +2,16 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
 import { loadModel } from '../../../src/host/files/models.js';
-import { EPISODE_SETTINGS, type EpisodeSetting } from '../../../src/run/forecast/episode.js';
 import { planSessions } from '../../../src/run/forecast/plan.js';
+import { TRAINING_SETTINGS, type TrainingSetting } from '../../../src/run/forecast/training-episode.js';
 import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.js';
 import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.js';
 import { chosenWindows, readDataSet, samplesOf } from '../../../src/tools/forecast/samples.js';
 import { measured } from '../../measurements.js';
 import { FRESH_SEED } from '../../seeds.js';
 
-function setting(name: string): EpisodeSetting {
-  return EPISODE_SETTINGS.find((each) => each.name === name)!;
+function setting(name: string): TrainingSetting {
+  return TRAINING_SETTINGS.find((each) => each.name === name)!;
 }
 
 function make(name: string, options: { episodes: number; seed?: string; jobs?: number }): Promise<DataSet> {
@@ -28,7 +28,7 @@ describe('planning a data set', () => {
   test.each(['1', String(FRESH_SEED)])(
     'uses every state equally often and keeps delay and load within their ranges (seed %s)',
     (seed) => {
-      for (const { name, delayMs, clients, episodesPerSession } of EPISODE_SETTINGS.filter(
+      for (const { name, delayMs, clients, episodesPerSession } of TRAINING_SETTINGS.filter(
         (each) => each.regimes.length === 0,
       )) {
         const episodes = planSessions(setting(name), 8 * episodesPerSession, seed).flatMap(

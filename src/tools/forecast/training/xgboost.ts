@@ -1,6 +1,6 @@
 /*
  * Trains gradient-boosted trees that classify the leader's state (idle, delayed, overloaded or both). Each sample is a
- * *window*: the rates of the leader's counters over a few seconds. An *episode* is a series of windows in one state.
+ * *window*: the rates of the leader's counters over a few seconds of a training episode.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -12,7 +12,7 @@ import type { ImportedSources } from '../imported.js';
 import { possibleVoters } from '../log/cast.js';
 import type { LeaderChange, Logged } from '../log/events.js';
 import { DATED_SEC, type Incident } from '../log/incident.js';
-import { episodeText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
+import { anomalyText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
 import { inputsOfKind } from '../parsed-input.js';
 import type { Diagnosis } from './diagnosis.js';
 
@@ -47,15 +47,15 @@ const citation = (line: Logged): string =>
     .slice(1, -1)
     .replace(/; took too long.*/, '')}${line.tookSec ? ` (${secondsText(line.tookSec)})` : ''}`;
 
-/** The episodes (such as stalls and outages), the leader changes and the slowest request, in chronological order. */
-export function timelineOf({ episodes, changes, events, span }: Incident): readonly EvidenceRow[] {
+/** The anomalies (such as stalls and outages), the leader changes and the slowest request, in chronological order. */
+export function timelineOf({ anomalies, changes, events, span }: Incident): readonly EvidenceRow[] {
   const slowest = greatest(events.of('slow'), ({ tookSec = 0 }) => tookSec);
-  // An episode weighs its length in seconds. An unmeasured one may be long, so it weighs most; one that blames no member weighs
+  // An anomaly weighs its length in seconds. An unmeasured one may be long, so it weighs most; one that blames no member weighs
   // little.
   const all = [
-    ...episodes.map((each) => ({
+    ...anomalies.map((each) => ({
       atSec: each.fromSec,
-      text: () => episodeText(each),
+      text: () => anomalyText(each),
       evidence: each.evidence,
       weight: KINDS[each.kind].isOpen ? 1 : each.isMeasured ? each.toSec - each.fromSec : Number.MAX_VALUE,
     })),

@@ -1,4 +1,4 @@
-import type { LogEpisode } from '../log/episodes.js';
+import type { LogAnomaly } from '../log/anomalies.js';
 
 /** A problem that `import --explain` has found in a real cluster. */
 export interface Finding {
@@ -6,7 +6,7 @@ export interface Finding {
    * The kind of event in the logs, or `sign` (from a status or a health check), `doubt` (the members' data may differ, which
    * only hashes can tell) or `slow` (slow requests without a known cause).
    */
-  readonly kind: LogEpisode['kind'] | 'sign' | 'doubt' | 'slow';
+  readonly kind: LogAnomaly['kind'] | 'sign' | 'doubt' | 'slow';
   readonly member?: string | undefined;
   readonly peer?: string | undefined;
   /** False if it is only a symptom. */

@@ -1,14 +1,14 @@
 /*
  * Works out the current state of a real cluster (quorum, leader, absent members, alarms) from etcdctl output, scrapes and logs.
  *
- * The `cast` is the members with their logs. An *episode* is something that the logs show, such as "m1 was down", and a
+ * The `cast` is the members with their logs. An *anomaly* is something that the logs show, such as "m1 was down", and a
  * *search* is a period in which a member knew no leader. *Live evidence* of a leader is a status or a passed health check; it
  * overrides the logs.
  */
 
 import type { ImportedSources } from '../imported.js';
+import type { LogAnomaly } from '../log/anomalies.js';
 import { type Actor, namesWithRole } from '../log/cast.js';
-import type { LogEpisode } from '../log/episodes.js';
 import { firstIn, type Logged, type Search } from '../log/events.js';
 import { inputsOfKind, isInMemberList, type MemberStatus } from '../parsed-input.js';
 import { countBasis } from '../roster.js';
@@ -50,7 +50,7 @@ export interface DiagnosedCluster {
   readonly alarms: ReadonlyMap<'NOSPACE' | 'CORRUPT', 'active' | 'doubtful'>;
 }
 
-const ABSENCES: Partial<Record<LogEpisode['kind'], Absence>> = {
+const ABSENCES: Partial<Record<LogAnomaly['kind'], Absence>> = {
   stop: 'down',
   exit: 'down',
   down: 'down',
@@ -66,8 +66,8 @@ const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
 export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const { cast, parsedInputs, incident, membership } = sources;
-  const { episodes, events, searches } = incident;
-  const ongoing = episodes.filter(({ hasEnded }) => !hasEnded);
+  const { anomalies, events, searches } = incident;
+  const ongoing = anomalies.filter(({ hasEnded }) => !hasEnded);
   // A log without an id can show that its writer was removed, although the membership cannot tell who that is.
   const rejected = ongoing.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : []));
   const formerMembers = [...new Set([...namesWithRole(cast, 'former'), ...rejected])];
@@ -234,12 +234,12 @@ function loggedLeader(
   absent: DiagnosedCluster['absent'],
   nonVoters: ReadonlySet<string>,
 ): string | undefined {
-  const { events, leaderAt, episodes, span } = incident;
+  const { events, leaderAt, anomalies, span } = incident;
   const leader = leaderAt(Number.POSITIVE_INFINITY);
   const last = events.about(leader, 'leader').at(-1);
   if (leader === undefined || last === undefined || absent.has(leader) || nonVoters.has(leader)) return undefined;
   // A leader that stalled up to the end of the logs may have been replaced without knowing it yet.
-  const stalls = episodes.filter(
+  const stalls = anomalies.filter(
     ({ kind, member }) => member === leader && (kind === 'stall' || kind === 'disk-stall'),
   );
   if (stalls.some(({ toSec }) => toSec > Math.max(last.atSec, (span?.toSec ?? 0) - 1))) return undefined;
@@ -250,7 +250,7 @@ function loggedLeader(
 }
 
 function alarmsOf(sources: ImportedSources): DiagnosedCluster['alarms'] {
-  const { episodes, events } = sources.incident;
+  const { anomalies, events } = sources.incident;
   const statuses = statusesOf(sources);
   const others = sources.parsedInputs.map((each) =>
     each.kind === 'alarm' ? each.name : 'failure' in each && each.failure,
@@ -259,7 +259,7 @@ function alarmsOf(sources: ImportedSources): DiagnosedCluster['alarms'] {
   const alarms = (['CORRUPT', 'NOSPACE'] as const).flatMap((alarm) => {
     const kind = alarm === 'CORRUPT' ? 'corrupt' : 'no-space';
     if (errors.includes(alarm)) return [[alarm, 'active'] as const];
-    const logged = statuses.length > 0 ? undefined : episodes.find((each) => each.kind === kind && !each.hasEnded);
+    const logged = statuses.length > 0 ? undefined : anomalies.find((each) => each.kind === kind && !each.hasEnded);
     const isDoubtful = logged && kind === 'no-space' && firstIn(events.of('defragmented'), logged.toSec - 1);
     return logged ? [[alarm, isDoubtful ? 'doubtful' : 'active'] as const] : [];
   });

@@ -2,7 +2,7 @@
  * Infers which member was at fault from log lines about unreachable peers and lost leaders. A timeout does not say which end
  * failed, so a member is blamed only if a second line rules out the other end.
  *
- * The results are *episodes*: periods in which a member was, for example, `silent` (did not respond) or `cut-off` (ran without
+ * The results are *anomalies*: periods in which a member was, for example, `silent` (did not respond) or `cut-off` (ran without
  * a network). The kinds `link`, `isolated` and `replaced` leave the blame open. A *search* is a period in which a member knew
  * no leader. In a log line, `member` is the writer (`events.by`), and `other` is the peer or leader that it names
  * (`events.about`).
@@ -10,7 +10,7 @@
 
 import { bisectRight, greatest } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
-import { episodeOf, isContradicted, type LogEpisode, MOMENT_SEC, REDIAL_SEC } from './episodes.js';
+import { anomalyOf, isContradicted, type LogAnomaly, MOMENT_SEC, REDIAL_SEC } from './anomalies.js';
 import {
   type Events,
   firstIn,
@@ -39,20 +39,20 @@ const READ_TIMEOUT_SEC = 5;
 /** While a peer is missed, some line says so at least this often, s. */
 const REMINDER_SEC = 35;
 
-/** Marks an episode as ended if the peer that complained has long since kept logging without complaining again. */
-export function withQuietEnd(episode: LogEpisode, { timesOf }: Scene): LogEpisode {
-  const { member, kind, toSec, evidence } = episode;
+/** Marks an anomaly as ended if the peer that complained has long since kept logging without complaining again. */
+export function withQuietEnd(anomaly: LogAnomaly, { timesOf }: Scene): LogAnomaly {
+  const { member, kind, toSec, evidence } = anomaly;
   const witness = evidence.at(-1)!.member;
   const isOver = witness !== member && kind !== 'removed' && (timesOf(witness).at(-1) ?? 0) - toSec > 2 * REMINDER_SEC;
-  return isOver ? { ...episode, hasEnded: true } : episode;
+  return isOver ? { ...anomaly, hasEnded: true } : anomaly;
 }
 
-/** Episodes of members that their peers cannot reach. Lines that a `known` episode of either end explains are skipped. */
-export function silencesIn(scene: Scene, known: readonly LogEpisode[]): readonly LogEpisode[] {
+/** Anomalies of members that their peers cannot reach. Lines that a `known` anomaly of either end explains are skipped. */
+export function silencesIn(scene: Scene, known: readonly LogAnomaly[]): readonly LogAnomaly[] {
   const { events } = scene;
-  const episodeDuring = overlapFinder(known, ({ member }) => member);
+  const anomalyDuring = overlapFinder(known, ({ member }) => member);
   const isExplained = (member: string | undefined, atSec: number): boolean =>
-    member !== undefined && episodeDuring(member, atSec - REDIAL_SEC, atSec + MOMENT_SEC) !== undefined;
+    member !== undefined && anomalyDuring(member, atSec - REDIAL_SEC, atSec + MOMENT_SEC) !== undefined;
   // A storm is a burst of lines about unreachable peers. It may have longer gaps while some pair (`open`) has not reconnected.
   const storms: Logged[][] = [];
   const open = new Set<string>();
@@ -88,7 +88,7 @@ const countDistinct = (lines: readonly Logged[], key: 'member' | 'other'): numbe
  *
  * @param lines in each, `member` cannot reach `other`
  */
-function blame(lines: readonly Logged[], scene: Scene, searchDuring: SearchLookup): readonly LogEpisode[] {
+function blame(lines: readonly Logged[], scene: Scene, searchDuring: SearchLookup): readonly LogAnomaly[] {
   if (lines.length === 0) return [];
   const { events, timesOf, size, electionSec } = scene;
   const blameWithout = (member: string | undefined) =>
@@ -113,11 +113,11 @@ function blame(lines: readonly Logged[], scene: Scene, searchDuring: SearchLooku
   const [first] = own as [Logged];
   const reconnections = events.by(member, 'peer-back');
   const back = firstIn(reconnections, own.at(-1)!.atSec - REDIAL_SEC / 10);
-  const episode = (kind: LogEpisode['kind']) =>
-    episodeOf(kind, member, back === undefined ? own : [first, back], back !== undefined);
+  const anomaly = (kind: LogAnomaly['kind']) =>
+    anomalyOf(kind, member, back === undefined ? own : [first, back], back !== undefined);
   if (countDistinct(own, 'other') >= size / 2) {
     const ofPeers = lines.filter(({ other }) => other === member);
-    return [ofPeers.length > 0 ? absenceOf(member!, ofPeers, scene) : episode('isolated'), ...blameWithout(member)];
+    return [ofPeers.length > 0 ? absenceOf(member!, ofPeers, scene) : anomaly('isolated'), ...blameWithout(member)];
   }
 
   // 3. A single link failed. Below, `from` is the witness, and `to` the suspect.
@@ -152,14 +152,14 @@ function blame(lines: readonly Logged[], scene: Scene, searchDuring: SearchLooku
     !searchDuring(from, lastSec - electionSec, lastSec + 2 * electionSec) &&
     untilSec - sinceSec > 3 * electionSec;
   const isClear = !isCutOff(from) && ((hasLeader && isCutOff(to)) || (isLasting && (hasLeader || isProbed)));
-  return [isClear ? absenceOf(to, seen, scene) : { ...episode('link'), peer }, ...others];
+  return [isClear ? absenceOf(to, seen, scene) : { ...anomaly('link'), peer }, ...others];
 }
 
 /**
- * The episode of a member that its peers cannot reach in `lines`. The member's own log decides the kind: `cut-off` if it kept
+ * The anomaly of a member that its peers cannot reach in `lines`. The member's own log decides the kind: `cut-off` if it kept
  * complaining, `stall` if it logged nothing until it was back, and otherwise `silent`.
  */
-function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }: Scene): LogEpisode {
+function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }: Scene): LogAnomaly {
   const [first, last] = [lines[0]!, lines.at(-1)!];
   // From 3.5 on, a silent stream is not closed, so no line says that it works again.
   const back =
@@ -168,7 +168,7 @@ function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }
   const sinceSec = first.atSec - READ_TIMEOUT_SEC;
   // The member went silent before the first timeout. If it was the leader, its followers noticed sooner.
   const lost = firstIn(events.about(member, 'lost-leader'), sinceSec - READ_TIMEOUT_SEC, first.atSec);
-  const episode = episodeOf('silent', member, [lost ?? first, back ?? last], back !== undefined);
+  const anomaly = anomalyOf('silent', member, [lost ?? first, back ?? last], back !== undefined);
 
   // Only complaints since the member last found a leader count. A member that wakes from a stall complains too, but only
   // briefly.
@@ -182,35 +182,35 @@ function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }
     (laterComplaint !== undefined || firstComplaint.atSec < last.atSec - MOMENT_SEC)
   ) {
     return {
-      ...episode,
+      ...anomaly,
       kind: 'cut-off',
-      fromSec: Math.min(episode.fromSec, firstComplaint.atSec),
-      evidence: [firstComplaint, ...episode.evidence],
+      fromSec: Math.min(anomaly.fromSec, firstComplaint.atSec),
+      evidence: [firstComplaint, ...anomaly.evidence],
     };
   }
   const times = timesOf(member);
-  const index = bisectRight(times, episode.fromSec);
+  const index = bisectRight(times, anomaly.fromSec);
   const hasWoken = index > 0 && back !== undefined && Math.abs((times[index] ?? Infinity) - back.atSec) < REDIAL_SEC;
-  return hasWoken && back.atSec - first.atSec > MOMENT_SEC ? { ...episode, kind: 'stall' } : episode;
+  return hasWoken && back.atSec - first.atSec > MOMENT_SEC ? { ...anomaly, kind: 'stall' } : anomaly;
 }
 
-const ABSENT: readonly LogEpisode['kind'][] = ['stop', 'exit', 'removed', 'down', 'closed', 'cut-off', 'silent'];
+const ABSENT: readonly LogAnomaly['kind'][] = ['stop', 'exit', 'removed', 'down', 'closed', 'cut-off', 'silent'];
 
-/** Why members lost their leader, where no known episode says so. */
-export function electionsIn(scene: Scene, known: readonly LogEpisode[]): readonly LogEpisode[] {
+/** Why members lost their leader, where no known anomaly says so. */
+export function electionsIn(scene: Scene, known: readonly LogAnomaly[]): readonly LogAnomaly[] {
   const { events, searches, changes, electionSec } = scene;
-  const episodeDuring = overlapFinder(known, ({ member }) => member);
+  const anomalyDuring = overlapFinder(known, ({ member }) => member);
   const absenceDuring = overlapFinder(known, ({ kind }) => ABSENT.includes(kind));
   const searchDuring = overlapFinder(searches, ({ member }) => member);
   const anySearchDuring = overlapFinder(searches, () => true);
 
   // For each unexplained change of leader: what happened to the old leader?
-  const ofLeaders = changes.flatMap(({ from, to, atSec, isTransfer, evidence }): readonly LogEpisode[] => {
+  const ofLeaders = changes.flatMap(({ from, to, atSec, isTransfer, evidence }): readonly LogAnomaly[] => {
     const firstSignSec = Math.min(anySearchDuring(true, atSec)?.fromSec ?? atSec, atSec);
     const [fromSec, toSec] = [firstSignSec - electionSec, atSec + MOMENT_SEC];
     if (
       isTransfer ||
-      episodeDuring(from, fromSec - electionSec, toSec) ||
+      anomalyDuring(from, fromSec - electionSec, toSec) ||
       firstIn(events.of('deposed'), fromSec, toSec)
     )
       return [];
@@ -218,43 +218,43 @@ export function electionsIn(scene: Scene, known: readonly LogEpisode[]): readonl
     if (own?.first.kind === 'stepped-down') {
       // The others had a quorum without it.
       const isLeftOut = evidence.member !== from && own.toSec - atSec > REDIAL_SEC;
-      return isLeftOut ? [toEpisode('cut-off', own)] : [];
+      return isLeftOut ? [toAnomaly('cut-off', own)] : [];
     }
     // A leader that runs steps down within two election timeouts.
     const woke = firstIn(events.by(from, 'leader', 'lost-leader'), firstSignSec);
     const hasSlept =
       woke && (woke.kind === 'leader' ? woke.former : woke.other) === from && woke.atSec - atSec > 1.5 * electionSec;
-    if (hasSlept) return [{ ...episodeOf('stall', from, [evidence, woke], true), fromSec }];
-    return [{ ...episodeOf('replaced', from, [evidence], true), peer: to }];
+    if (hasSlept) return [{ ...anomalyOf('stall', from, [evidence, woke], true), fromSec }];
+    return [{ ...anomalyOf('replaced', from, [evidence], true), peer: to }];
   });
 
   // For each unexplained search: the member was `cut-off` if its leader stayed healthy, and otherwise `isolated`. Brief
-  // searches and those of an ordinary election give no episode.
+  // searches and those of an ordinary election give no anomaly.
   const ofLeader = overlapFinder(ofLeaders, ({ member }) => member);
   const elected = changes.map(({ evidence }) => evidence).sort((a, b) => a.atSec - b.atSec);
-  const ofSearches = searches.flatMap((search): readonly LogEpisode[] => {
+  const ofSearches = searches.flatMap((search): readonly LogAnomaly[] => {
     const { member, first, found, fromSec, toSec } = search;
     const leader = first.kind === 'lost-leader' ? first.other : undefined;
-    const hasEpisode = (one: string | undefined) =>
-      one && (episodeDuring(one, fromSec - MOMENT_SEC, toSec) ?? ofLeader(one, fromSec, toSec));
-    if (hasEpisode(member) || (hasEpisode(leader) && found !== undefined)) return [];
+    const hasAnomaly = (one: string | undefined) =>
+      one && (anomalyDuring(one, fromSec - MOMENT_SEC, toSec) ?? ofLeader(one, fromSec, toSec));
+    if (hasAnomaly(member) || (hasAnomaly(leader) && found !== undefined)) return [];
     const isLong = toSec - fromSec > 2 * electionSec;
     const hasDeposed =
       firstIn(events.about(member, 'deposed'), fromSec + electionSec, toSec + MOMENT_SEC) !== undefined;
     // A leader that stalls logs that, and one that has no quorum steps down.
     const isLeaderHealthy =
-      lastUpTo(events.by(leader, 'started'), fromSec) && !hasEpisode(leader) && !absenceDuring(true, fromSec, toSec);
+      lastUpTo(events.by(leader, 'started'), fromSec) && !hasAnomaly(leader) && !absenceDuring(true, fromSec, toSec);
     const hasStayed = hasDeposed || (found?.other === leader && found?.term === first.term);
-    if (isLong && isLeaderHealthy && hasStayed) return [toEpisode('cut-off', search)];
+    if (isLong && isLeaderHealthy && hasStayed) return [toAnomaly('cut-off', search)];
     const isElection = first.kind !== 'stepped-down' && firstIn(elected, fromSec - electionSec, toSec) !== undefined;
     const isBrief = found !== undefined && first.kind !== 'stepped-down' && toSec - fromSec < electionSec;
-    return isElection || isBrief || hasEpisode(leader) || absenceDuring(true, fromSec, toSec)
+    return isElection || isBrief || hasAnomaly(leader) || absenceDuring(true, fromSec, toSec)
       ? []
-      : [toEpisode('isolated', search)];
+      : [toAnomaly('isolated', search)];
   });
   return [...ofLeaders, ...ofSearches];
 }
 
-function toEpisode(kind: LogEpisode['kind'], { member, first, found, fromSec, toSec, hasEnded }: Search): LogEpisode {
-  return { ...episodeOf(kind, member, found ? [first, found] : [first], hasEnded), fromSec, toSec };
+function toAnomaly(kind: LogAnomaly['kind'], { member, first, found, fromSec, toSec, hasEnded }: Search): LogAnomaly {
+  return { ...anomalyOf(kind, member, found ? [first, found] : [first], hasEnded), fromSec, toSec };
 }

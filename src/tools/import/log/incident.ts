@@ -2,14 +2,14 @@
  * Reconstructs what happened to a cluster from the logs of its members.
  *
  * The result has the notable lines (`events`), the leader `changes`, the periods in which a member knew no leader (`searches`),
- * and the *episodes*: conclusions such as "m1 was down from 10:04 to 10:06", each with the lines that show it.
+ * and the *anomalies*: conclusions such as "m1 was down from 10:04 to 10:06", each with the lines that show it.
  */
 
 import { bisector, max, min } from 'd3-array';
 import { inputsOfKind, type LogEvent, type ParsedInput } from '../parsed-input.js';
 import { electionsIn, type Scene, silencesIn, withQuietEnd } from './absences.js';
+import { downtimesIn, type LogAnomaly, noticesIn, stallsIn, type Timeouts } from './anomalies.js';
 import type { Cast } from './cast.js';
-import { downtimesIn, type LogEpisode, noticesIn, stallsIn, type Timeouts } from './episodes.js';
 import { Events, inOrder, type LeaderChange, type Logged, leadersIn, searchesIn, withoutRoutine } from './events.js';
 import { NO_YEAR } from './lines.js';
 import { withoutPlannedChanges } from './planned-changes.js';
@@ -17,7 +17,7 @@ import { withoutPlannedChanges } from './planned-changes.js';
 /** What the logs show. Without logs, its lists are empty. */
 export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'> {
   /** In chronological order. */
-  readonly episodes: readonly LogEpisode[];
+  readonly anomalies: readonly LogAnomaly[];
   /** The times of the first and the last line; undefined if no line has a time. */
   readonly span: { readonly fromSec: number; readonly toSec: number } | undefined;
   /** Who led at a time; undefined if no line says. */
@@ -29,7 +29,7 @@ export const DATED_SEC = Date.UTC(NO_YEAR + 1) / 1000;
 
 const hasYear = (atSec: number): boolean => atSec >= DATED_SEC;
 
-/** Merges the logs of all members (`cast`), and finds the leader changes and the episodes, such as stalls and outages. */
+/** Merges the logs of all members (`cast`), and finds the leader changes and the anomalies, such as stalls and outages. */
 export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], timeouts: Timeouts): Incident {
   const unattributed = inputsOfKind(parsedInputs, 'log-lines').flatMap(({ events }) => events);
   const times = new Map(
@@ -74,20 +74,20 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
     size,
   };
 
-  // First the episodes that the logs state, then those inferred from lost peers and from elections. Each step explains only
+  // First the anomalies that the logs state, then those inferred from lost peers and from elections. Each step explains only
   // what is left.
   const stated = [
     ...stallsIn(events, timeouts),
     ...downtimesIn(events, (member) => timesOf(member).at(-1) ?? 0).map((each) => withQuietEnd(each, scene)),
   ];
   const absences = [...stated, ...silencesIn(scene, stated).map((each) => withQuietEnd(each, scene))];
-  const episodes = [...absences, ...electionsIn(scene, absences), ...noticesIn(events)];
+  const anomalies = [...absences, ...electionsIn(scene, absences), ...noticesIn(events)];
   const byTime = bisector(({ atSec }: LeaderChange) => atSec);
   return {
     events,
     searches: scene.searches,
     changes,
-    episodes: episodes.sort((a, b) => a.fromSec - b.fromSec),
+    anomalies: anomalies.sort((a, b) => a.fromSec - b.fromSec),
     span: toSec === undefined ? undefined : { fromSec: min(allTimes.filter(isUsable))!, toSec },
     leaderAt: (atSec) => changes[byTime.right(changes, atSec) - 1]?.to ?? firstLeader,
   };

@@ -1,18 +1,18 @@
 /*
  * Turns the incident in a cluster's logs into the faults of a scenario, so that it can be simulated.
  *
- * An *episode* is one thing that the logs show, such as "m1 was down for 20 s". It becomes a fault such as `{ at: 10s, action:
+ * An *anomaly* is one thing that the logs show, such as "m1 was down for 20 s". It becomes a fault such as `{ at: 10s, action:
  * crash, target: m1, for: 20s }`, with a comment from `read` or `derived`. The *cast* maps the members' names in the logs to
  * those in the scenario.
  */
 
 import { exactDuration } from '../../../words/duration.js';
 import { type Annotated, derived, read } from '../annotated.js';
+import type { LogAnomaly } from './anomalies.js';
 import type { Cast } from './cast.js';
-import type { LogEpisode } from './episodes.js';
 import { overlapFinder } from './events.js';
 import type { Incident } from './incident.js';
-import { episodeText, KINDS, timeText } from './words.js';
+import { anomalyText, KINDS, timeText } from './words.js';
 
 /** An incident as the faults of a scenario. */
 export interface Replay {
@@ -47,31 +47,31 @@ interface Step {
 export function replayOf(incident: Incident, cast: Cast, electionSec: number, isAnonymous = false): Replay | undefined {
   const { changes, leaderAt } = incident;
   const scenarioNameOf = (name: string | undefined) => cast.find((each) => each.name === name)?.member?.name;
-  const episodes = incident.episodes.filter(({ kind, member }) => KINDS[kind].action && scenarioNameOf(member));
-  if (episodes.length === 0) return undefined;
-  const longest = episodes.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec)).slice(0, MAX_FAULTS);
-  const during = overlapFinder(episodes, ({ member }) => member);
-  // A leader transfer is replayed too, unless it is part of an episode of the old leader, such as its shutdown.
+  const anomalies = incident.anomalies.filter(({ kind, member }) => KINDS[kind].action && scenarioNameOf(member));
+  if (anomalies.length === 0) return undefined;
+  const longest = anomalies.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec)).slice(0, MAX_FAULTS);
+  const during = overlapFinder(anomalies, ({ member }) => member);
+  // A leader transfer is replayed too, unless it is part of an anomaly of the old leader, such as its shutdown.
   const transfers = changes.filter(
     ({ isTransfer, from, to, atSec }) => isTransfer && scenarioNameOf(to) && !during(from, atSec),
   );
   const steps: readonly Step[] = [
-    ...longest.map((episode) => {
-      const { member, fromSec, toSec, isMeasured } = episode;
-      // An episode of unknown length lasts at least three election timeouts, so that the other members notice it.
+    ...longest.map((anomaly) => {
+      const { member, fromSec, toSec, isMeasured } = anomaly;
+      // An anomaly of unknown length lasts at least three election timeouts, so that the other members notice it.
       const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), MAX_FAULT_SEC);
       const fault = (at: string): Annotated => {
         const value = {
           at,
-          action: KINDS[episode.kind].action,
+          action: KINDS[anomaly.kind].action,
           target: scenarioNameOf(member),
-          ...optionsOf(episode, lengthSec),
+          ...optionsOf(anomaly, lengthSec),
         };
         // An anonymous scenario uses only its own names, and quotes no log message, since one may hold names and addresses.
-        const evidence = episode.evidence.map((line) => (isAnonymous ? { ...line, message: '…' } : line));
-        const named = { ...episode, evidence, member: scenarioNameOf(member), peer: scenarioNameOf(episode.peer) };
-        const when = episode.evidence[0]!.hasTime ? `${timeText(fromSec)}: ` : '';
-        return (isMeasured ? read : derived)(value, when + episodeText(named));
+        const evidence = anomaly.evidence.map((line) => (isAnonymous ? { ...line, message: '…' } : line));
+        const named = { ...anomaly, evidence, member: scenarioNameOf(member), peer: scenarioNameOf(anomaly.peer) };
+        const when = anomaly.evidence[0]!.hasTime ? `${timeText(fromSec)}: ` : '';
+        return (isMeasured ? read : derived)(value, when + anomalyText(named));
       };
       return { fromSec, toSec: fromSec + lengthSec, fault };
     }),
@@ -91,7 +91,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number, is
     return fault(durationSetting(fromSec - shiftSec));
   });
   const renamed = cast.filter(
-    ({ name, member }) => member && member.name !== name && episodes.some((each) => each.member === name),
+    ({ name, member }) => member && member.name !== name && anomalies.some((each) => each.member === name),
   );
   const isShortened = shiftSec > steps[0]!.fromSec - START_SEC;
   return {
@@ -102,14 +102,14 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number, is
     notes: [
       ...renamed.map(({ name, member }) => `${member!.name} stands for ${name}.`),
       ...(isShortened ? [`Quiet times are shortened to ${quietSec} s.`] : []),
-      ...(episodes.length > MAX_FAULTS
-        ? [`Only the ${MAX_FAULTS} longest of ${episodes.length} episodes are replayed.`]
+      ...(anomalies.length > MAX_FAULTS
+        ? [`Only the ${MAX_FAULTS} longest of ${anomalies.length} episodes are replayed.`]
         : []),
     ],
   };
 }
 
-function optionsOf({ kind }: LogEpisode, lengthSec: number): Readonly<Record<string, string>> {
+function optionsOf({ kind }: LogAnomaly, lengthSec: number): Readonly<Record<string, string>> {
   // The fault is shorter than the `extra` delay that it adds, so it slows down only one fsync.
   if (kind === 'disk-stall') return { extra: durationSetting(lengthSec), for: durationSetting(0.9 * lengthSec) };
   return kind === 'defragmentation' ? {} : { for: durationSetting(lengthSec) };

@@ -1,14 +1,14 @@
 /*
- * Compares the simulation with real *episodes*: periods in which large reads overload the leader, with or without a network
+ * Compares the simulation with real training episodes, in which large reads overload the leader, with or without a network
  * delay. It reuses the simulation behind `etcdsim forecast dataset`, whose *sessions* are series of episodes.
  *
  * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { EPISODE_SETTINGS } from '../../../run/forecast/episode.js';
 import { LEAD_IN_SEC } from '../../../run/forecast/plan.js';
 import { runSession } from '../../../run/forecast/session.js';
+import { TRAINING_SETTINGS } from '../../../run/forecast/training-episode.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average, type Metric } from '../results.js';
@@ -31,7 +31,7 @@ interface Measured {
 }
 
 /** The configuration that models the cluster on which the episodes were recorded. */
-const SETTING = EPISODE_SETTINGS.find(({ name }) => name === 'recorded')!;
+const SETTING = TRAINING_SETTINGS.find(({ name }) => name === 'recorded')!;
 /** The numbers of two of the leader's states: overloaded, and both overloaded and delayed. */
 const [OVERLOAD, BOTH] = [2, 3] as const;
 

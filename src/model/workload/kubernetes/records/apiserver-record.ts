@@ -2,10 +2,10 @@ import type { WatchObserver } from '../../apiserver/api-watch.js';
 import { Stopwatch } from '../../stopwatch.js';
 import type { WorkloadEnv } from '../../workload.js';
 
-/** Number of watch retries at one API server, within an episode, that counts as a storm. */
+/** Number of watch retries at one API server, within a burst, that counts as a storm. */
 const STORM_RETRIES = 1000;
-/** An *episode* is a series of watch failures at one apiserver. A longer gap than this starts a new episode. */
-const EPISODE_PAUSE_US = 10_000_000;
+/** A *burst* is a series of watch failures at one apiserver. A longer gap than this starts a new burst. */
+const BURST_PAUSE_US = 10_000_000;
 
 const NOTES = {
   retried: 'retries its watches of etcd without back-off: a retry storm',
@@ -21,7 +21,7 @@ export class ApiserverRecord {
   private readonly env: WorkloadEnv;
   private isCounting = false;
   private readonly counts = { apiserver_restarts: 0, watch_retries: 0, watch_cache_restarts: 0, watches_closed: 0 };
-  private readonly episodes = new Map<string, { count: number; lastUs: number }>();
+  private readonly bursts = new Map<string, { count: number; lastUs: number }>();
   private readonly unready = new Set<number>();
   private unreadyTime: Stopwatch | undefined = undefined;
 
@@ -46,15 +46,15 @@ export class ApiserverRecord {
     const { nowUs } = this.env.simulator;
     this.counts[next === 'retried' ? 'watch_retries' : 'watch_cache_restarts'] += times;
     const key = `${next} ${index}`;
-    let episode = this.episodes.get(key);
-    if (episode === undefined || nowUs - episode.lastUs > EPISODE_PAUSE_US) {
-      episode = { count: 0, lastUs: nowUs };
-      this.episodes.set(key, episode);
+    let burst = this.bursts.get(key);
+    if (burst === undefined || nowUs - burst.lastUs > BURST_PAUSE_US) {
+      burst = { count: 0, lastUs: nowUs };
+      this.bursts.set(key, burst);
     }
-    episode.lastUs = nowUs;
-    // The timeline gets one note per episode, when its count crosses the threshold.
-    const untilThreshold = (next === 'retried' ? STORM_RETRIES : 1) - episode.count;
-    episode.count += times;
+    burst.lastUs = nowUs;
+    // The timeline gets one note per burst, when its count crosses the threshold.
+    const untilThreshold = (next === 'retried' ? STORM_RETRIES : 1) - burst.count;
+    burst.count += times;
     if (untilThreshold > 0 && untilThreshold <= times) this.note(index, NOTES[next]);
   }
 

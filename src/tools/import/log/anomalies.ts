@@ -1,7 +1,7 @@
 /*
- * Finds the *episodes* that etcd's logs state directly: stalls, downtimes, alarms and errors. An episode is one thing that
+ * Finds the *anomalies* that etcd's logs state directly: stalls, downtimes, alarms and errors. An anomaly is one thing that
  * happened over a period, such as "the disk of m1 stalled for 6 s", with the log lines that show it. absences.ts infers further
- * episodes.
+ * anomalies.
  *
  * In a log line (`Logged`), `member` is the writer, and `other` the peer that it names. `events.of(kind)` selects lines by
  * kind, and `events.by(member, kind)` also by writer.
@@ -12,7 +12,7 @@ import { groupBy } from '../../../engine/index.js';
 import { type Events, firstIn, type Logged, overlapFinder } from './events.js';
 
 /** Something that happened to a member, or to the cluster. words.ts says what each kind means. */
-export interface LogEpisode {
+export interface LogAnomaly {
   readonly kind:
     | ('disk-stall' | 'stall' | 'defragmentation' | 'stop' | 'exit' | 'removed' | 'down' | 'cut-off' | 'silent')
     | ('no-space' | 'corrupt' | 'certificate' | 'lookup' | 'mismatch' | 'clock' | 'large-lists')
@@ -22,11 +22,11 @@ export interface LogEpisode {
   readonly member: string | undefined;
   /** The other end of a connection, or the next leader. */
   readonly peer?: string | undefined;
-  /** Unix times. Unless `isMeasured`, these are the times of the first and the last evidence, and the episode may be longer. */
+  /** Unix times. Unless `isMeasured`, these are the times of the first and the last evidence, and the anomaly may be longer. */
   readonly fromSec: number;
   readonly toSec: number;
   readonly isMeasured: boolean;
-  /** False if the logs end before the episode does. */
+  /** False if the logs end before the anomaly does. */
   readonly hasEnded: boolean;
   readonly evidence: readonly Logged[];
 }
@@ -41,13 +41,13 @@ export const MOMENT_SEC = 0.5;
 /** Members redial every 100 ms, so a connection that stays closed for this long has lost its other end, s. */
 export const REDIAL_SEC = 1;
 
-/** An episode from the first of some lines to the last. */
-export function episodeOf(
-  kind: LogEpisode['kind'],
+/** An anomaly from the first of some lines to the last. */
+export function anomalyOf(
+  kind: LogAnomaly['kind'],
   member: string | undefined,
   lines: readonly Logged[],
   hasEnded: boolean,
-): LogEpisode {
+): LogAnomaly {
   const [first, last] = [lines[0]!, lines.at(-1)!];
   return {
     kind,
@@ -61,9 +61,9 @@ export function episodeOf(
 }
 
 /** Stalls whose duration is logged: slow fsyncs, defragmentations and late heartbeats. */
-export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts): readonly LogEpisode[] {
-  const measured = (kind: LogEpisode['kind'], event: Logged, lengthSec: number): LogEpisode => ({
-    ...episodeOf(kind, event.member, [event], true),
+export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts): readonly LogAnomaly[] {
+  const measured = (kind: LogAnomaly['kind'], event: Logged, lengthSec: number): LogAnomaly => ({
+    ...anomalyOf(kind, event.member, [event], true),
     fromSec: event.atSec - lengthSec,
     isMeasured: true,
   });
@@ -87,7 +87,7 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
   const noticed = stalls.filter(({ fromSec, toSec }) => toSec - fromSec >= Math.min(MOMENT_SEC, electionSec));
   return [
     ...ofDisk,
-    ...noticed.map((each): LogEpisode => (each.toSec - each.fromSec < electionSec ? { ...each, kind: 'late' } : each)),
+    ...noticed.map((each): LogAnomaly => (each.toSec - each.fromSec < electionSec ? { ...each, kind: 'late' } : each)),
   ];
 }
 
@@ -125,9 +125,9 @@ export function isContradicted(events: Events, { other, atSec, failure }: Logged
  * How well a line explains a downtime; higher is better. A member's own log outranks its peers' observations. A fatal line
  * outranks a shutdown, which a member that cannot start logs first.
  */
-const rankOf = (kind: LogEpisode['kind'], { isFatal }: Logged): number =>
+const rankOf = (kind: LogAnomaly['kind'], { isFatal }: Logged): number =>
   ['closed', 'down', 'exit', 'stop', 'fatal', 'removed'].indexOf(isFatal ? 'fatal' : kind);
-const SELF_REPORTED: Partial<Record<Logged['kind'], LogEpisode['kind']>> = {
+const SELF_REPORTED: Partial<Record<Logged['kind'], LogAnomaly['kind']>> = {
   exited: 'exit',
   stopping: 'stop',
   removed: 'removed',
@@ -140,13 +140,13 @@ const SELF_REPORTED: Partial<Record<Logged['kind'], LogEpisode['kind']>> = {
  *
  * @param endOf the time of the last line in a member's log
  */
-export function downtimesIn(events: Events, endOf: (member: string | undefined) => number): readonly LogEpisode[] {
-  const episodes: LogEpisode[] = [];
-  const ongoing = new Map<string | undefined, LogEpisode>();
+export function downtimesIn(events: Events, endOf: (member: string | undefined) => number): readonly LogAnomaly[] {
+  const anomalies: LogAnomaly[] = [];
+  const ongoing = new Map<string | undefined, LogAnomaly>();
   /** Has a key for each member that was seen running. The value is the first line since then in which a peer misses it. */
   const firstMissedIn = new Map<string | undefined, Logged | undefined>();
-  const extendDowntime = (member: string | undefined, kind: LogEpisode['kind'], event: Logged): void => {
-    const known = ongoing.get(member) ?? episodeOf(kind, member, [event], false);
+  const extendDowntime = (member: string | undefined, kind: LogAnomaly['kind'], event: Logged): void => {
+    const known = ongoing.get(member) ?? anomalyOf(kind, member, [event], false);
     const isBetter = rankOf(kind, event) > rankOf(known.kind, known.evidence[0]!);
     // The first line of the highest rank says why, and the last one how long.
     const evidence = [...new Set([isBetter ? event : known.evidence[0]!, event])];
@@ -159,7 +159,7 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
     const isMeasured = event.kind === 'started' && known.kind !== 'down' && known.kind !== 'closed';
     if (known.kind === 'closed' && event.kind !== 'started' && event.atSec - known.fromSec < REDIAL_SEC) return;
     const evidence = [...new Set([known.evidence[0]!, event])];
-    episodes.push({
+    anomalies.push({
       ...known,
       kind: known.kind === 'closed' ? 'down' : known.kind,
       toSec: event.atSec,
@@ -184,7 +184,7 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
     else if (kind === 'member-removed') {
       // A member that was down no longer counts as missing.
       endDowntime(other, event);
-      if (events.about(other, kind)[0] === event) episodes.push(episodeOf('planned-removal', other, [event], false));
+      if (events.about(other, kind)[0] === event) anomalies.push(anomalyOf('planned-removal', other, [event], false));
     } else if (kind === 'member-rejected') extendDowntime(other, 'removed', event);
     else if (kind === 'peer-back') {
       // A shutdown takes a while, and connections may open in it.
@@ -201,12 +201,12 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
   }
 
   // Downtimes that outlast the logs. A closed connection means `down` if the witness logged on without reconnecting.
-  const lasting = [...ongoing.values()].map((each): LogEpisode => {
+  const lasting = [...ongoing.values()].map((each): LogAnomaly => {
     const isDown =
       each.kind === 'closed' && each.evidence.some(({ member, atSec }) => endOf(member) - atSec >= REDIAL_SEC);
     return isDown ? { ...each, kind: 'down' } : each;
   });
-  return [...episodes, ...lasting];
+  return [...anomalies, ...lasting];
 }
 
 /** A response of this size keeps a member busy for a noticeable time. */
@@ -215,24 +215,24 @@ const LARGE_BYTES = 10e6;
 const MAX_PAUSE_SEC = 30;
 
 /**
- * Episodes that lines state outright and that no simulated fault replays: alarms, TLS and DNS errors, clock drift and the like.
+ * Anomalies that lines state outright and that no simulated fault replays: alarms, TLS and DNS errors, clock drift and the like.
  */
-export function noticesIn(events: Events): readonly LogEpisode[] {
-  const episodesBy = (
-    kind: LogEpisode['kind'],
+export function noticesIn(events: Events): readonly LogAnomaly[] {
+  const anomaliesBy = (
+    kind: LogAnomaly['kind'],
     lines: readonly Logged[],
     keyOf: (line: Logged) => string | undefined,
-  ) => [...groupBy(lines, keyOf)].map(([key, own]) => episodeOf(kind, key, own, false));
+  ) => [...groupBy(lines, keyOf)].map(([key, own]) => anomalyOf(kind, key, own, false));
   const alarms = (['no-space', 'corrupt'] as const).flatMap((kind) =>
-    episodesBy(kind, events.of(kind), () => undefined).map((alarm) => {
+    anomaliesBy(kind, events.of(kind), () => undefined).map((alarm) => {
       // The members apply the disarming one after the other.
       const disarmed = firstIn(events.of('disarmed'), Math.max(alarm.fromSec, alarm.toSec - REDIAL_SEC));
-      return disarmed === undefined ? alarm : episodeOf(kind, undefined, [alarm.evidence[0]!, disarmed], true);
+      return disarmed === undefined ? alarm : anomalyOf(kind, undefined, [alarm.evidence[0]!, disarmed], true);
     }),
   );
   // A pause in the middle of one probe looks like an offset of its length.
   const clocks = [...groupBy(events.of('clock'), ({ member, other }) => [member, other].sort().join()).values()]
-    .map((lines) => ({ ...episodeOf('clock', lines[0]!.other, lines, false), peer: lines[0]!.member }))
+    .map((lines) => ({ ...anomalyOf('clock', lines[0]!.other, lines, false), peer: lines[0]!.member }))
     .filter(
       ({ fromSec, toSec, evidence }) =>
         toSec - fromSec > 2 * COMPLAINT_SEC || (evidence[0]!.tookSec ?? 0) > MAX_PAUSE_SEC,
@@ -241,19 +241,19 @@ export function noticesIn(events: Events): readonly LogEpisode[] {
   return [
     ...alarms,
     ...(['certificate', 'lookup', 'mismatch'] as const).flatMap((kind) =>
-      episodesBy(kind, events.of(kind), () => undefined),
+      anomaliesBy(kind, events.of(kind), () => undefined),
     ),
     ...clocks,
     // A joining member asks its peers in turn, so a failure does not count if the member runs afterwards.
-    ...episodesBy(
+    ...anomaliesBy(
       'join-failed',
       events.of('join-failed').filter(({ member, atSec }) => !firstIn(events.by(member, 'leader', 'serving'), atSec)),
       ({ member }) => member,
     ),
-    ...episodesBy('slow-snapshot', events.of('slow-snapshot').slice(-1), ({ member }) => member),
-    ...episodesBy('client', events.of('client'), ({ address }) => address),
+    ...anomaliesBy('slow-snapshot', events.of('slow-snapshot').slice(-1), ({ member }) => member),
+    ...anomaliesBy('client', events.of('client'), ({ address }) => address),
     ...(largest !== undefined && largest.bytes >= LARGE_BYTES
-      ? [episodeOf('large-lists', largest.member, [largest], true)]
+      ? [anomalyOf('large-lists', largest.member, [largest], true)]
       : []),
   ];
 }

@@ -2,9 +2,9 @@
  * The settings of the data sets that train a classifier to tell a leader's state from its metrics: idle, delayed, overloaded, or
  * both.
  *
- * An *episode* is a period with one known state, and a *session* is a series of episodes on one cluster. Light background traffic
- * runs all the time; an overload adds many clients that read one large value. "The thesis" is the study whose experiment etcdsim
- * reproduces. Names that end in `S` are in seconds.
+ * A *training episode* is a period with one known state, and a *session* is a series of them on one cluster. Light
+ * background traffic runs all the time; an overload adds many clients that read one large value. "The thesis" is the study
+ * whose experiment etcdsim reproduces. Names that end in `S` are in seconds.
  */
 
 import type { LeaderCondition } from '../../model/forecast/features.js';
@@ -37,7 +37,7 @@ export interface IntegerRange {
 }
 
 /** How the episodes of a data set are drawn and observed. */
-export interface EpisodeSetting {
+export interface TrainingSetting {
   readonly name: string;
   readonly summary: string;
   /** Name of the scenario that describes the cluster. */
@@ -68,7 +68,7 @@ export interface EpisodeSetting {
   readonly regimes: readonly Regime[];
 }
 
-const RECORDED: EpisodeSetting = {
+const RECORDED: TrainingSetting = {
   name: 'recorded',
   summary: 'episodes of 40-60 s with 20-200 clients and a scrape every second, as in our recording of real etcd',
   scenario: 'forecast-recorded',
@@ -90,7 +90,7 @@ const RECORDED: EpisodeSetting = {
   regimes: [],
 };
 
-const THESIS: EpisodeSetting = {
+const THESIS: TrainingSetting = {
   name: 'thesis',
   summary: 'episodes of 5 minutes with 1000 clients, 100 reads per client and a scrape every 5 s',
   scenario: 'forecast-thesis',
@@ -117,7 +117,7 @@ const THESIS: EpisodeSetting = {
   regimes: [],
 };
 
-export const EPISODE_SETTINGS: readonly EpisodeSetting[] = [
+export const TRAINING_SETTINGS: readonly TrainingSetting[] = [
   THESIS,
   RECORDED,
   {
