@@ -5,7 +5,7 @@
 
 import { type CallTemplate, fillIn, type PlaceholderName } from '../../src/search/members/call.js';
 import { VALUE_BYTES } from '../../src/search/members/grammar.js';
-import { FIRST_MEMBERS, type FilledStep, type Observation, type Step } from './step.js';
+import { FIRST_MEMBERS, type FilledStep, type Observation, type SequenceStep } from './step.js';
 
 /** Far from the ids that a simulated member chooses. */
 const FIRST_LEASE_ID = 1_000_001;
@@ -32,7 +32,7 @@ export class Placeholders {
     return { current: this.known.current, compacted: this.known.compacted };
   }
 
-  fill({ member, action: template }: Step): FilledStep {
+  fill({ member, action: template }: SequenceStep): FilledStep {
     const action = fillIn(template as CallTemplate, (name) => this.lookUp(name));
     if (action.kind === 'watch-create') {
       const { kind, requiresLeader: _requiresLeader, ...options } = action;

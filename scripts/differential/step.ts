@@ -32,7 +32,7 @@ export type OperatorAction =
   | { readonly kind: 'await-expiry'; readonly leaseId: number };
 
 /** `member` is the member that receives the call, or is stopped or started. A call may contain the placeholders of `check`. */
-export interface Step {
+export interface SequenceStep {
   readonly member: string;
   readonly action: CallTemplate | OperatorAction;
 }
@@ -46,7 +46,7 @@ export interface FilledStep {
 export interface Sequence {
   /** The value of --quota-backend-bytes. If omitted, etcd's default applies. */
   readonly quotaBytes?: number | undefined;
-  readonly steps: readonly Step[];
+  readonly steps: readonly SequenceStep[];
 }
 
 /** The member list that a membership change returns. */

@@ -1,7 +1,7 @@
 /*
  * The table of *resources* that a cluster can run short of, such as CPU, quota or time for an election, and how to change a
  * scenario to give it more of each. A resource offers up to two kinds of *adjustment*:
- * - `steps` are realistic changes, such as a quota of 4 GiB. `etcdsim advise` tries them to find a recommendation.
+ * - `remedies` are realistic changes, such as a quota of 4 GiB. `etcdsim advise` tries them to find a recommendation.
  * - `relief` removes the shortage, such as disks that take no time. If that helps, `etcdsim limit` has found the bottleneck.
  */
 
@@ -57,7 +57,7 @@ export interface Resource {
   /** Whether the symptoms point to this resource. If false, `advise` skips the resource; if true, `limit` tries it first. */
   isUsedUp?(signs: Symptoms): boolean;
   /** What an operator can do, the mildest first. */
-  steps?(of: Adjustable): readonly Adjustment[];
+  remedies?(of: Adjustable): readonly Adjustment[];
   /** Removes the shortage entirely. This is an experiment, so it need not be realistic. */
   relief?(of: Adjustable): Adjustment | undefined;
   /** Whether an adjustment can only help a cluster that keeps its leader. */
@@ -117,7 +117,7 @@ export const longerTimeouts: Resource = {
   noun: 'leader election',
   // etcd's own request timeout grows with the election timeout.
   isUsedUp: (signs) => signs.losesLeader || hasError(ETCD_ERRORS.timeout)(signs),
-  steps: (of) =>
+  remedies: (of) =>
     supportedBy(of.scenario)
       .timeouts.filter(({ electionMs }) => electionMs > minOverMembers(of, electionMsOf))
       .map((timeouts) => timeoutsChange(of.document, timeouts)),
@@ -137,7 +137,7 @@ const compaction: Resource = {
   name: 'compaction',
   noun: 'compaction',
   isUsedUp: hasError(ETCD_ERRORS.noSpace),
-  steps: ({ document, scenario }) =>
+  remedies: ({ document, scenario }) =>
     supportedBy(scenario).retentions.map((retention) => ({
       name: `auto-compaction with a retention of ${retention}`,
       set: changesForAllMembers(document, 'raft', {
@@ -166,7 +166,7 @@ const quota: Resource = {
   name: 'quota',
   noun: 'the storage quota',
   isUsedUp: hasError(ETCD_ERRORS.noSpace),
-  steps: (of) =>
+  remedies: (of) =>
     supportedBy(of.scenario)
       .quotasGib.filter((gib) => gib * GIB > minOverMembers(of, ({ raft }) => raft.quotaBackendBytes))
       .map((gib) => withQuota(of, gib)),
@@ -189,7 +189,7 @@ const requestSize: Resource = {
   name: 'request-size',
   noun: 'the request size limit',
   isUsedUp: hasError(ETCD_ERRORS.requestTooLarge),
-  steps: (of) =>
+  remedies: (of) =>
     supportedBy(of.scenario)
       .requestSizesMib.filter((mib) => mib * MIB > minOverMembers(of, ({ raft }) => raft.maxRequestBytes))
       .map((mib) => ({
@@ -200,9 +200,9 @@ const requestSize: Resource = {
       })),
 };
 
-/** A resource whose steps raise the timeouts that the scenario sets under any of these keys, to 0.1 s, 0.25 s and so on. */
+/** A resource whose remedies raise the timeouts that the scenario sets under any of these keys, to 0.1 s, 0.25 s and so on. */
 function deadlines(name: string, noun: string, keys: readonly string[]): Resource {
-  const steps = ({ document }: Adjustable): readonly Adjustment[] => {
+  const remedies = ({ document }: Adjustable): readonly Adjustment[] => {
     const given = valuesIn(document).flatMap(([path, value]) => {
       const read = keys.includes(String(path.at(-1))) ? readDuration(value) : undefined;
       return read?.ok && read.value > 0 ? [{ path: formatPath(path), us: read.value }] : [];
@@ -214,7 +214,7 @@ function deadlines(name: string, noun: string, keys: readonly string[]): Resourc
       ),
     }));
   };
-  return { name, noun, steps };
+  return { name, noun, remedies };
 }
 
 const requestTimeout: Resource = {
@@ -230,7 +230,7 @@ const balancer: Resource = {
   noun: 'the balancer',
   needsLeader: true,
   mayHarm: true,
-  steps({ scenario: { cluster, client } }) {
+  remedies({ scenario: { cluster, client } }) {
     if ((client.endpoints?.length ?? (cluster.topology === 'stacked' ? 1 : cluster.members.length)) < 2) return [];
     const name = client.balancer.name === 'round-robin' ? 'pick-leader' : 'round-robin';
     const caveat =
@@ -246,7 +246,7 @@ function withDisks(document: Document, disk: string): Changes {
 const disk: Resource = {
   name: 'disk',
   noun: 'the disk',
-  steps: ({ document }) => [{ name: 'a dedicated local SSD for each member', set: withDisks(document, 'ssd') }],
+  remedies: ({ document }) => [{ name: 'a dedicated local SSD for each member', set: withDisks(document, 'ssd') }],
   relief: ({ document }) => ({
     name: 'disks that take no time',
     set: { 'cluster.disk': 'memory', ...withDisks(document, 'memory') },
@@ -269,7 +269,7 @@ function cleanNetwork(document: Document, rate: string): Changes {
 const network: Resource = {
   name: 'network',
   noun: 'the network',
-  steps: ({ document }) => [
+  remedies: ({ document }) => [
     { name: 'a network of 10 Gbit/s without packet loss', set: cleanNetwork(document, '10Gbit') },
   ],
   relief({ document }) {
@@ -291,7 +291,7 @@ const network: Resource = {
 const cpu: Resource = {
   name: 'cpu',
   noun: "the members' CPU",
-  steps(of) {
+  remedies(of) {
     const { sharedCores } = of.scenario.cluster;
     return CORES.filter((cores) => cores > (sharedCores ?? minOverMembers(of, (member) => member.cores))).map(
       (cores) =>
@@ -320,7 +320,7 @@ const clientCpu: Resource = {
   name: 'client-cpu',
   noun: "the clients' CPU",
   needsLeader: true,
-  steps: ({ scenario: { cluster } }) =>
+  remedies: ({ scenario: { cluster } }) =>
     CORES.filter((cores) => cluster.sharedCores === undefined && cores > cluster.clientCores).map((cores) => ({
       name: `${cores} cores for each client host`,
       set: { 'cluster.client-cpu.cores': cores },
@@ -361,7 +361,7 @@ const load: Resource = {
   name: 'load',
   noun: 'the load',
   isLastResort: true,
-  steps({ scenario }) {
+  remedies({ scenario }) {
     const { load: factor, clients }: Document = builtInWorkload(scenario.workload)?.values ?? {};
 
     // Only open-loop request streams have `waitingBytes`. Their rates are scaled if there is no load factor or number of clients.
@@ -397,9 +397,9 @@ export const RESOURCES: readonly Resource[] = [
 
 export const changesSomething = ({ set }: Adjustment): boolean => Object.keys(set).length > 0;
 
-/** The steps of a resource that apply to a scenario. */
-export function stepsOf(resource: Resource, of: Adjustable): readonly Adjustment[] {
-  return resource.steps?.(of).filter(changesSomething) ?? [];
+/** The remedies of a resource that apply to a scenario. */
+export function remediesOf(resource: Resource, of: Adjustable): readonly Adjustment[] {
+  return resource.remedies?.(of).filter(changesSomething) ?? [];
 }
 
 /**

@@ -1,7 +1,15 @@
 import { invariant } from '../engine/index.js';
 import type { RequestEvent } from './api/index.js';
 import type { ClientEvent } from './client/index.js';
-import type { DiskEvent, MessageEvent, RaftEvent, RoleEvent, StepEvent, TimerEvent, UsageEvent } from './etcd/index.js';
+import type {
+  DiskEvent,
+  MessageEvent,
+  RaftEvent,
+  RoleEvent,
+  SafetyEvent,
+  TimerEvent,
+  UsageEvent,
+} from './etcd/index.js';
 import type { FaultEvent } from './faults/index.js';
 import type { ApiCallEvent, WorkloadEvent } from './workload/index.js';
 
@@ -10,7 +18,7 @@ export interface Topics {
   /** Members start, crash, campaign, lead, step down, and learn who leads. */
   readonly roles: RoleEvent;
   /** What members store, commit and apply: terms, votes, entries, snapshots, leases. */
-  readonly steps: StepEvent;
+  readonly steps: SafetyEvent;
   /** Raft messages between members. */
   readonly messages: MessageEvent;
   /** Writes to the members' disks. */

@@ -9,13 +9,13 @@
 
 import { type CoreSchedule, coreStepTexts } from './core/schedule.js';
 import { type AnySchedule, isCore } from './levels.js';
-import { type Step, stepActionText, type Target, withNames } from './members/schedule.js';
+import { type ScheduleStep, stepActionText, type Target, withNames } from './members/schedule.js';
 import { runTimeText, type StepTime } from './narrative.js';
 import type { StepText } from './step-folding.js';
 
 /** How to describe a step of complete members. */
 export interface StepWording {
-  action(step: Step): string;
+  action(step: ScheduleStep): string;
   /** For a step that waits for an event: that event, and the delay after it. */
   trigger(event: string, delayMs: number): string;
 }
@@ -44,7 +44,7 @@ function coreTexts(schedule: CoreSchedule, timeByStep: ReadonlyMap<number, StepT
 }
 
 /** Replaces a role by the member's name, which the key events and the diagrams use too. */
-function asTaken(step: Step, time: StepTime): Step {
+function asTaken(step: ScheduleStep, time: StepTime): ScheduleStep {
   const member = time.member as Target | undefined;
   if (step.kind === 'fault') return { ...step, target: member ?? step.target };
   // If no member had the role, the step's ordinary client made the calls.
@@ -52,7 +52,7 @@ function asTaken(step: Step, time: StepTime): Step {
   return member === undefined ? withoutRole : { ...step, via: member };
 }
 
-function memberStepText(step: Step, time: StepTime | undefined, wording: StepWording): string {
+function memberStepText(step: ScheduleStep, time: StepTime | undefined, wording: StepWording): string {
   let result = wording.action(time === undefined ? step : asTaken(step, time));
   if (step.kind === 'fault' && time?.healedUs !== undefined) {
     const isCutShort = time.healedUs < time.atUs + step.forMs * 1000;

@@ -4,14 +4,14 @@ import { describe, expect, test } from 'vitest';
 import { EVENT_ID_LIMIT, EventQueue } from '../../src/engine/event-queue.js';
 import { SEEDS } from '../seeds.js';
 
-type Step = { readonly push: number } | 'pop' | { readonly purgeUpTo: number };
+type QueueAction = { readonly push: number } | 'pop' | { readonly purgeUpTo: number };
 
 // Times come from a small range so that ties are common. Pops are frequent enough to empty the queue now and then.
 const steps = fc.array(
   fc.oneof(
-    { weight: 6, arbitrary: fc.nat(20).map((push): Step => ({ push })) },
-    { weight: 5, arbitrary: fc.constant<Step>('pop') },
-    { weight: 1, arbitrary: fc.nat(9).map((purgeUpTo): Step => ({ purgeUpTo })) },
+    { weight: 6, arbitrary: fc.nat(20).map((push): QueueAction => ({ push })) },
+    { weight: 5, arbitrary: fc.constant<QueueAction>('pop') },
+    { weight: 1, arbitrary: fc.nat(9).map((purgeUpTo): QueueAction => ({ purgeUpTo })) },
   ),
   { maxLength: 400, size: 'max' },
 );

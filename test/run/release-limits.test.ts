@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RESOURCES, stepsOf } from '../../src/analysis/resources.js';
+import { RESOURCES, remediesOf } from '../../src/analysis/resources.js';
 import { ETCD_ERRORS } from '../../src/model/api/index.js';
 import { limitWarnings } from '../../src/run/release-limits.js';
 import { resolved } from './scenarios.js';
@@ -9,27 +9,27 @@ function clusterOf(cluster: object, kind = 'idle') {
   return { document, scenario: resolved(JSON.stringify(document)) };
 }
 
-const stepsFor = (name: string, cluster: object, kind?: string) =>
-  stepsOf(RESOURCES.find((each) => each.name === name)!, clusterOf(cluster, kind));
+const remediesFor = (name: string, cluster: object, kind?: string) =>
+  remediesOf(RESOURCES.find((each) => each.name === name)!, clusterOf(cluster, kind));
 const flagsFor = (name: string, cluster: object, kind?: string) =>
-  stepsFor(name, cluster, kind).map(({ flags }) => flags);
+  remediesFor(name, cluster, kind).map(({ flags }) => flags);
 
 test("suggested request size limits stay below 10 MiB, with a caveat if they exceed the client's limit", () => {
-  const steps = stepsFor('request-size', { version: '3.4' });
-  expect(steps.at(-1)!.flags).toBe(`--max-request-bytes=${9 * 2 ** 20}`);
-  expect(steps.map(({ caveat }) => caveat?.includes('MaxCallSendMsgSize'))).toEqual([undefined, true, true, true]);
+  const remedies = remediesFor('request-size', { version: '3.4' });
+  expect(remedies.at(-1)!.flags).toBe(`--max-request-bytes=${9 * 2 ** 20}`);
+  expect(remedies.map(({ caveat }) => caveat?.includes('MaxCallSendMsgSize'))).toEqual([undefined, true, true, true]);
   expect(flagsFor('request-size', {}, 'kubernetes')).toEqual([`--max-request-bytes=${2 * 2 ** 20}`]);
 });
 
 test('a suggested quota above 8 GiB comes with a caveat', () => {
-  const warned = stepsFor('quota', {}).filter(({ caveat }) => caveat!.includes('above the 8 GiB'));
+  const warned = remediesFor('quota', {}).filter(({ caveat }) => caveat!.includes('above the 8 GiB'));
   expect(warned.map(({ name }) => name)).toEqual(['a quota of 16 GiB', 'a quota of 32 GiB', 'a quota of 100 GiB']);
 });
 
 test('tuning advice for OpenShift suggests only settings that OpenShift supports', () => {
   const cluster = { distribution: 'openshift' };
   expect(flagsFor('elections', cluster)).toEqual(['--heartbeat-interval=500 --election-timeout=2500']);
-  expect(stepsFor('quota', cluster).at(-1)!.name).toBe('a quota of 16 GiB');
+  expect(remediesFor('quota', cluster).at(-1)!.name).toBe('a quota of 16 GiB');
   expect([...flagsFor('compaction', cluster), ...flagsFor('request-size', cluster)]).toEqual([]);
 });
 

@@ -5,11 +5,11 @@ import { runCoreSchedule } from '../../src/search/core/run.js';
 import type { CoreSchedule } from '../../src/search/core/schedule.js';
 import { mutantNamed } from '../../src/search/counterexample.js';
 import { runSchedule } from '../../src/search/members/run.js';
-import { PLAIN_SETTINGS, type Schedule, type Step } from '../../src/search/members/schedule.js';
+import { PLAIN_SETTINGS, type Schedule, type ScheduleStep } from '../../src/search/members/schedule.js';
 
 const bug = (overrides: MemberOverrides) => ({ mutant: { name: 'test', source: '', property: '', overrides } });
 
-function members(steps: readonly Step[], settings = {}): Schedule {
+function members(steps: readonly ScheduleStep[], settings = {}): Schedule {
   return { seed: 1, settings: { ...PLAIN_SETTINGS, electionTicks: 5, ...settings }, runMs: 4000, steps };
 }
 
@@ -72,7 +72,7 @@ test.each([
 
 test('a partitioned leader must step down if CheckQuorum is on, but a paused leader need not', () => {
   const stays = bug(withRules({ isQuorumActive: () => true }));
-  const fault = (action: string): Step => ({
+  const fault = (action: string): ScheduleStep => ({
     kind: 'fault',
     atMs: 100,
     action,

@@ -4,7 +4,7 @@ import { withMethod } from '../../src/checking/mutants/mutant.js';
 import { mutantNamed, replaySchedule } from '../../src/search/counterexample.js';
 import { keyEventTexts } from '../../src/search/diagram-folding.js';
 import { explore } from '../../src/search/explore.js';
-import { PLAIN_SETTINGS, type Step } from '../../src/search/members/schedule.js';
+import { PLAIN_SETTINGS, type ScheduleStep } from '../../src/search/members/schedule.js';
 import { counterexampleOf } from '../../src/search/search.js';
 
 // When shrinking only removed steps, these counterexamples had 8 to 34 steps and 3 to 7 steps, respectively. A cluster of another size needs
@@ -23,9 +23,9 @@ test.each(['second-change-while-one-is-pending', 'joint-configuration-never-left
 );
 
 const call = (atMs: number, ...calls: object[]) =>
-  ({ kind: 'client', atMs, client: 0, ask: 'calls', key: 0, calls }) as Step;
+  ({ kind: 'client', atMs, client: 0, ask: 'calls', key: 0, calls }) as ScheduleStep;
 const put = (options = {}) => ({ kind: 'put', key: 'k0', value: { text: '$newValue', sizeBytes: 8 }, ...options });
-const replay = (steps: Step[], mutant: ReturnType<typeof mutantNamed>) =>
+const replay = (steps: ScheduleStep[], mutant: ReturnType<typeof mutantNamed>) =>
   replaySchedule({ seed: 1, settings: { ...PLAIN_SETTINGS, electionTicks: 5 }, runMs: 4000, steps }, { mutant });
 
 test('the report of a wrong response names the expected result and the unobserved change that caused it', () => {

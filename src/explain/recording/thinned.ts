@@ -6,7 +6,7 @@
  */
 
 import { slowestRequest } from '../../run/recording/counted.js';
-import type { MemberStates, Recording, Steps } from '../../run/recording/recording.js';
+import type { MemberStates, Recording, ChangeSeries as Steps } from '../../run/recording/recording.js';
 import type { Columns } from '../../run/recording/table.js';
 
 /** With a factor of 1, messages are kept for this long before and after each moment. */

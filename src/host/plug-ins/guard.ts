@@ -15,8 +15,8 @@ import type { Activity, Watchdog } from './watchdog.js';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
 const MAX_CALLS_PER_INSTANT = 1_000_000;
-/** Limit for the *steps* of a balancer within one call. A step is one read or call through a view. */
-const MAX_STEPS = 10_000;
+/** Limit for the *accesses* of a balancer within one call. An access is one read or call through a view. */
+const MAX_ACCESSES = 10_000;
 
 /** How a view exposes a member: `'read'` as a getter, a function as a fixed value derived from the member, a `Call` as a method. */
 type Access<Member> = 'read' | ((member: never) => unknown) | Call<ChecksOf<Member>>;
@@ -55,7 +55,7 @@ export class Guard {
   private readonly checkedActivities = new Set<Activity>();
   private doing: Activity = 'loading';
   private depth = 0;
-  private steps = 0;
+  private accesses = 0;
   private lastUs: number | undefined = -1;
   private callsAtInstant = 0;
 
@@ -69,7 +69,7 @@ export class Guard {
     const { watchdog, fileIndex = 0, nowUs } = this.options;
     this.countCall(doing);
     const outer = watchdog?.begin({ file: fileIndex, doing }, nowUs() ?? Number.NaN);
-    if (this.depth++ === 0) this.steps = 0;
+    if (this.depth++ === 0) this.accesses = 0;
     this.doing = doing;
     enterPlugIn();
     try {
@@ -92,7 +92,7 @@ export class Guard {
       const access = members[name] as Access<(...parameters: unknown[]) => unknown>;
       if (access === 'read') {
         const get = () => {
-          this.countStep();
+          this.countAccess();
           return inner[name];
         };
         Object.defineProperty(exposed, name, { enumerable: true, get });
@@ -118,7 +118,7 @@ export class Guard {
 
   private callable<T extends object>(inner: T, name: keyof T & string, { takes, gives }: Call) {
     return (...given: readonly unknown[]): unknown => {
-      this.countStep();
+      this.countAccess();
       const passed = takes.map((argument, i) => {
         const value = argument(given[i], this);
         if (!(value instanceof InvalidArgument)) return value;
@@ -129,9 +129,9 @@ export class Guard {
     };
   }
 
-  private countStep(): void {
-    if (!this.options.isBalancer || this.depth === 0 || ++this.steps <= MAX_STEPS) return;
-    this.fail('endless', `${this.doing} did not return within ${MAX_STEPS} steps`);
+  private countAccess(): void {
+    if (!this.options.isBalancer || this.depth === 0 || ++this.accesses <= MAX_ACCESSES) return;
+    this.fail('endless', `${this.doing} did not return within ${MAX_ACCESSES} steps`);
   }
 
   private countCall(doing: Activity): void {

@@ -18,7 +18,7 @@ import ReportCdf from './report-cdf.vue';
 import SaveMenu from './save-menu.vue';
 import StartBreakdown from './start-breakdown.vue';
 import { lengthSec } from './time.js';
-import UsualSteps from './usual-steps.vue';
+import UsualHops from './usual-hops.vue';
 
 const { previous, pinned } = session;
 const run = computed(() => session.run.value!);
@@ -99,7 +99,7 @@ function limitOf(chart: Chart): number {
     </section>
     <BandLegend class="legend" :runs="panels" />
     <StartBreakdown :runs="panels" :names="captions.map(({ words }) => words)" />
-    <UsualSteps v-if="!isCompared" />
+    <UsualHops v-if="!isCompared" />
     <ReportCdf v-if="!isCompared" />
     <p v-for="{ text, source } in measured" :key="text" class="measured">
       On a real cluster it took <b>{{ text }}</b> ({{ source }}).

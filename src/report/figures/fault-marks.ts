@@ -2,8 +2,8 @@
  * Marks faults in plots over time, and names them above the plot. A fault that lasts is a shaded band, and one that is over at once
  * is a line.
  *
- * A *step* is the faults that begin at the same time. If the steps' names do not fit side by side, each step gets a number, which a
- * key in the legend explains. With more than twelve steps, neighbours share a label instead, which counts those that it cannot name.
+ * If the names of a plan's steps do not fit side by side, each step gets a number, which a key in the legend explains. With
+ * more than twelve steps, neighbours share a label instead, which counts those that it cannot name.
  */
 
 import { groupBy } from '../../engine/index.js';
@@ -76,12 +76,12 @@ export function faultNaming(
   return { keys, roomPx: 18, draw: (faults, plot) => drawNumbers(stepsOf(faults), names, plot) };
 }
 
-interface Step {
+interface StepMark {
   readonly name: string;
   readonly atSec: number;
 }
 
-function stepsOf(faults: readonly ShadedFault[]): readonly Step[] {
+function stepsOf(faults: readonly ShadedFault[]): readonly StepMark[] {
   return [...groupBy(faults, ({ fromSec }) => fromSec)].map(([atSec, own]) => ({
     name: shortNames(own)
       .map(({ text }) => text)
@@ -91,7 +91,7 @@ function stepsOf(faults: readonly ShadedFault[]): readonly Step[] {
 }
 
 /** Writes each step's number above its start. Numbers that would overlap move aside, and a line joins each to its step. */
-function drawNumbers(steps: readonly Step[], names: readonly string[], plot: Plot): string {
+function drawNumbers(steps: readonly StepMark[], names: readonly string[], plot: Plot): string {
   // If there is no room for all repetitions of a step, only the first one is numbered.
   const haveRoom = (steps.length - 1) * NUMBER_SPACING_PX <= plot.right - plot.left;
   const numbered = haveRoom ? steps : [...groupBy(steps, ({ name }) => name).values()].map(([first]) => first!);

@@ -161,7 +161,7 @@ interface ObservedRun {
 const MAX_INTERVALS = 80;
 
 /** The length of an interval, µs: the shortest of 1, 2, 5, 10, 20 ms and so on that gives at most `MAX_INTERVALS`. */
-function stepFor(durationUs: number): number {
+function intervalFor(durationUs: number): number {
   for (let decadeUs = 1000; ; decadeUs *= 10) {
     const digit = [1, 2, 5].find((each) => each * decadeUs * MAX_INTERVALS >= durationUs);
     if (digit !== undefined) return digit * decadeUs;
@@ -177,10 +177,10 @@ function outcomesOf(
   { startUs, endUs, moments, unanswered, sampleWeight }: ObservedRun,
 ): Outcomes {
   const durationUs = Math.max(1, endUs - startUs);
-  const stepUs = stepFor(durationUs);
-  const length = Math.ceil(durationUs / stepUs);
+  const intervalUs = intervalFor(durationUs);
+  const length = Math.ceil(durationUs / intervalUs);
   // A request that was in flight when the run began counts in the first interval.
-  const intervalAt = (us: number): number => Math.max(0, Math.min(length - 1, Math.floor((us - startUs) / stepUs)));
+  const intervalAt = (us: number): number => Math.max(0, Math.min(length - 1, Math.floor((us - startUs) / intervalUs)));
   const byInterval = <Item>(items: readonly Item[], timeOf: (item: Item) => number): (readonly Item[])[] => {
     const groups = groupBy(items, (item) => intervalAt(timeOf(item)));
     return Array.from({ length }, (_, i) => groups.get(i) ?? []);
@@ -217,7 +217,7 @@ function outcomesOf(
   }
   if ('errors' in series) {
     const responses = successes.filter(({ type }) => type === 'etcd-request');
-    const secondsOf = (i: number): number => Math.min(stepUs, durationUs - i * stepUs) / 1e6;
+    const secondsOf = (i: number): number => Math.min(intervalUs, durationUs - i * intervalUs) / 1e6;
     series['throughput'] = byInterval(responses, ({ endedUs }) => endedUs).map((own, i) =>
       rounded((own.length * sampleWeight) / secondsOf(i)),
     );
@@ -236,7 +236,7 @@ function outcomesOf(
       ...(isOverAtOnce(span) && { isOverAtOnce: true }),
     }),
   );
-  return { stepSec: stepUs / 1e6, endSec: durationUs / 1e6, series, faults };
+  return { stepSec: intervalUs / 1e6, endSec: durationUs / 1e6, series, faults };
 }
 
 /** A series as points for a figure: each value stands in the middle of its interval, and a count becomes a rate per second. */

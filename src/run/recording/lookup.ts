@@ -2,7 +2,7 @@
  * Looks up by time in the recording of a run, whose tables have one typed array per column, in chronological order.
  */
 
-import type { Steps } from './recording.js';
+import type { ChangeSeries } from './recording.js';
 
 /** The index of the last of the ascending `times` that is not after `atUs`; -1 if all are. */
 export function lastIndexUntil(times: Float64Array, atUs: number): number {
@@ -16,8 +16,8 @@ export function lastIndexUntil(times: Float64Array, atUs: number): number {
   return low - 1;
 }
 
-/** The value of a step function at `atUs`; `before` if its first step is later. */
-export function valueAt({ atUs: times, values }: Steps, atUs: number, before = 0): number {
+/** The value of a series at `atUs`; `before` if its first change is later. */
+export function valueAt({ atUs: times, values }: ChangeSeries, atUs: number, before = 0): number {
   return values[lastIndexUntil(times, atUs)] ?? before;
 }
 

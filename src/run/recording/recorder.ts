@@ -9,11 +9,12 @@
 
 import type { Outcome, RequestEvent } from '../../model/api/index.js';
 import type { ServerStage } from '../../model/api/request.js';
-import type { DiskEvent, MessageEvent, RoleEvent, StepEvent } from '../../model/etcd/index.js';
+import type { DiskEvent, MessageEvent, RoleEvent, SafetyEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
 import { requestKindOf } from '../summary/summarizer.js';
 import { type AttemptColumn, AttemptRecorder } from './attempts.js';
 import {
+  type ChangeSeries,
   DISK_COLUMNS,
   type DiskColumn,
   MESSAGE_COLUMNS,
@@ -25,7 +26,6 @@ import {
   type RequestColumn,
   ROLES,
   type Role,
-  type Steps,
 } from './recording.js';
 import { GrowingColumns, StringTable } from './table.js';
 
@@ -68,7 +68,7 @@ export class Recorder {
     this.memberIndexes = new Map(members.map((name, i) => [name, i]));
     this.states = members.map(() => new StateRecorder());
     observations.subscribe('roles', this.onRole);
-    observations.subscribe('steps', this.onStep);
+    observations.subscribe('steps', this.onSafetyEvent);
     observations.subscribe('messages', this.onMessage);
     observations.subscribe('disks', this.onDisk);
     observations.subscribe('requests', this.onRequest);
@@ -160,7 +160,7 @@ export class Recorder {
     }
   };
 
-  private readonly onStep = (event: StepEvent): void => {
+  private readonly onSafetyEvent = (event: SafetyEvent): void => {
     const { atUs } = event;
     const state = this.stateOf(event.member);
     switch (event.kind) {
@@ -282,8 +282,8 @@ export class Recorder {
   }
 }
 
-/** A value that changes in steps. */
-class StepRecorder {
+/** Records the changes of a value. */
+class ChangeRecorder {
   private readonly table = new GrowingColumns<'atUs' | 'values'>(['atUs', 'values']);
   private last = Number.NaN;
 
@@ -296,7 +296,7 @@ class StepRecorder {
     columns.values[row] = value;
   }
 
-  finished(): Steps {
+  finished(): ChangeSeries {
     return this.table.finished();
   }
 }
@@ -335,17 +335,17 @@ const FIELDS = [
 ] as const;
 
 /** The states of one member. */
-class StateRecorder implements Record<keyof MemberStates, StepRecorder | LogTermRecorder> {
+class StateRecorder implements Record<keyof MemberStates, ChangeRecorder | LogTermRecorder> {
   readonly logTerms = new LogTermRecorder();
-  readonly role = new StepRecorder();
-  readonly term = new StepRecorder();
-  readonly leader = new StepRecorder();
-  readonly vote = new StepRecorder();
-  readonly stored = new StepRecorder();
-  readonly committed = new StepRecorder();
-  readonly applied = new StepRecorder();
-  readonly cpu = new StepRecorder();
-  readonly timerEnd = new StepRecorder();
+  readonly role = new ChangeRecorder();
+  readonly term = new ChangeRecorder();
+  readonly leader = new ChangeRecorder();
+  readonly vote = new ChangeRecorder();
+  readonly stored = new ChangeRecorder();
+  readonly committed = new ChangeRecorder();
+  readonly applied = new ChangeRecorder();
+  readonly cpu = new ChangeRecorder();
+  readonly timerEnd = new ChangeRecorder();
 
   finished(): MemberStates {
     return Object.fromEntries(FIELDS.map((field) => [field, this[field].finished()])) as unknown as MemberStates;

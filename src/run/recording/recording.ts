@@ -34,7 +34,7 @@ export interface Recording {
 export type Moment = RoleEvent | FaultEvent | WorkloadEvent | Extract<ClientEvent, { kind: 'program-panicked' }>;
 
 /** `values[i]` holds from `atUs[i]` until `atUs[i + 1]`. Times ascend. */
-export type Steps = Columns<'atUs' | 'values'>;
+export type ChangeSeries = Columns<'atUs' | 'values'>;
 
 /** Positions in this list are the values of `MemberStates.role`. */
 export const ROLES = ['down', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'] as const;
@@ -42,20 +42,20 @@ export type Role = (typeof ROLES)[number];
 
 /** The state of one member over time. */
 export interface MemberStates {
-  readonly role: Steps;
-  readonly term: Steps;
+  readonly role: ChangeSeries;
+  readonly term: ChangeSeries;
   /** The member that it follows, or -1. */
-  readonly leader: Steps;
+  readonly leader: ChangeSeries;
   /** The member that it voted for in its term, or -1. */
-  readonly vote: Steps;
+  readonly vote: ChangeSeries;
   /** Index of the last log entry on its disk. */
-  readonly stored: Steps;
-  readonly committed: Steps;
-  readonly applied: Steps;
-  /** Cores that it kept busy, on average since the step before. */
-  readonly cpu: Steps;
+  readonly stored: ChangeSeries;
+  readonly committed: ChangeSeries;
+  readonly applied: ChangeSeries;
+  /** Cores that it kept busy, on average since the previous change. */
+  readonly cpu: ChangeSeries;
   /** When it will stand for election unless it hears something first; 0 if its election timer does not run. */
-  readonly timerEnd: Steps;
+  readonly timerEnd: ChangeSeries;
   /** From `atUs` on, its stored entries from `index` on have this term, or 0 if that is unknown. A later row takes precedence. */
   readonly logTerms: Columns<'atUs' | 'index' | 'term'>;
 }

@@ -9,7 +9,7 @@
 
 import { lastIndexUntil, valueAt } from './lookup.js';
 import { type FoundMessage, MessageSearch } from './message-search.js';
-import { type Recording, ROLES, type Steps } from './recording.js';
+import { type ChangeSeries, type Recording, ROLES } from './recording.js';
 
 /** The parts of a request's life, in the order in which a write goes through them. */
 export type StageName =
@@ -232,13 +232,13 @@ function followRead(recording: Recording, row: number, stages: Stages): void {
 }
 
 /** The time of a value's last change, at or before `untilUs`. */
-function lastChangeUs({ atUs }: Steps, untilUs: number): number {
+function lastChangeUs({ atUs }: ChangeSeries, untilUs: number): number {
   return atUs[lastIndexUntil(atUs, untilUs)] ?? Number.NaN;
 }
 
 /** When a log reached this entry, at `fromUs` or later; NaN if it never did. */
-function reachedUs({ atUs, values }: Steps, entry: number, fromUs: number): number {
-  let step = Math.max(0, lastIndexUntil(atUs, fromUs));
-  while (step < values.length && values[step]! < entry) step++;
-  return atUs[step] ?? Number.NaN;
+function reachedUs({ atUs, values }: ChangeSeries, entry: number, fromUs: number): number {
+  let row = Math.max(0, lastIndexUntil(atUs, fromUs));
+  while (row < values.length && values[row]! < entry) row++;
+  return atUs[row] ?? Number.NaN;
 }

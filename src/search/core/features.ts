@@ -9,12 +9,12 @@
 
 import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.js';
 
-type Step = Pick<CoreStep, 'action' | 'change'>;
+type CoreStepKind = Pick<CoreStep, 'action' | 'change'>;
 
 interface Feature {
   /** The settings that switch the feature off. */
   readonly off?: Partial<CoreSettings>;
-  readonly isUsedBy?: (step: Step) => boolean;
+  readonly isUsedBy?: (step: CoreStepKind) => boolean;
 }
 
 const FEATURES = {
@@ -59,7 +59,7 @@ export function settingsWithout(lacks: readonly FeatureName[]): Partial<CoreSett
   return Object.assign({}, ...lacks.map((name) => featureNamed(name).off));
 }
 
-export function usesAnyOf(lacks: readonly FeatureName[], step: Step): boolean {
+export function usesAnyOf(lacks: readonly FeatureName[], step: CoreStepKind): boolean {
   return lacks.some((name) => featureNamed(name).isUsedBy?.(step));
 }
 

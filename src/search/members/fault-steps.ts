@@ -10,7 +10,7 @@ import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { faults, type Injection, injectionOf } from '../../model/faults/index.js';
 import type { Cluster } from '../../run/cluster.js';
 import type { Narrative } from '../narrative.js';
-import type { FaultStep, Step, Target } from './schedule.js';
+import type { FaultStep, ScheduleStep, Target } from './schedule.js';
 
 /** Is called when a fault is injected or ends. */
 type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection) => void;
@@ -21,7 +21,8 @@ export class FaultSteps {
   private readonly onFault: FaultListener;
   private readonly narrative: Narrative | undefined;
   /** The steps that wait for events. `left` counts the events that are still to come. */
-  private readonly waiting: { readonly step: Step; readonly take: (subject?: Member) => void; left: number }[] = [];
+  private readonly waiting: { readonly step: ScheduleStep; readonly take: (subject?: Member) => void; left: number }[] =
+    [];
   /** The functions that end the active faults, apart from the lasting ones. */
   private readonly ends = new Set<() => void>();
   /** Members with a lasting fault. */
@@ -44,7 +45,7 @@ export class FaultSteps {
   }
 
   /** Calls `action` at the time of a step, or after its event, unless everything is healed by then. */
-  whenDue(step: Step, action: (subject?: Member) => void): void {
+  whenDue(step: ScheduleStep, action: (subject?: Member) => void): void {
     const take = (subject?: Member): void => {
       if (!this.healed) action(subject);
     };

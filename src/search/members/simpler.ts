@@ -16,7 +16,7 @@ import {
   type FaultStep,
   PLAIN_SETTINGS,
   type Schedule,
-  type Step,
+  type ScheduleStep,
   type Target,
 } from './schedule.js';
 
@@ -68,13 +68,13 @@ function changed(schedule: Schedule, changes: Partial<CheckSettings>, runMs = sc
   return { ...schedule, settings, runMs, steps: adaptSteps(schedule.steps, settings, runMs) };
 }
 
-function callKindsOf(step: Step): string[] {
+function callKindsOf(step: ScheduleStep): string[] {
   if (step.kind === 'fault') return [];
   return step.calls === undefined ? [step.ask] : step.calls.map(({ kind }) => kind);
 }
 
 function withoutCalls(schedule: Schedule, kind: string): Schedule {
-  const steps: Step[] = [];
+  const steps: ScheduleStep[] = [];
   for (const step of schedule.steps) {
     if (!callKindsOf(step).includes(kind)) steps.push(step);
     else if (step.kind === 'client' && step.calls?.some((call) => call.kind !== kind)) {
@@ -185,7 +185,7 @@ function withOtherStep(editing: Editing): Schedule {
   return { ...schedule, steps: steps.with(i, other) };
 }
 
-function atOtherTime({ draws, schedule }: Editing, step: Step): Step {
+function atOtherTime({ draws, schedule }: Editing, step: ScheduleStep): ScheduleStep {
   if (draws.chance(0.5)) {
     const rangeMs = draws.pickFrom([5, 50, 500]);
     return { ...step, atMs: Math.max(0, step.atMs + draws.below(2 * rangeMs + 1) - rangeMs) };

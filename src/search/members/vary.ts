@@ -15,7 +15,7 @@ import type { Example } from '../steering/rarity.js';
 import type { Moment } from '../steering/situations.js';
 import { drawVolley } from './random-calls.js';
 import { adaptSteps, drawFault, drawSchedule, type ScheduleConstraints } from './random-schedule.js';
-import { MAX_MS, type Schedule, type Step, type Target } from './schedule.js';
+import { MAX_MS, type Schedule, type ScheduleStep, type Target } from './schedule.js';
 
 interface Variation {
   readonly draws: Stream;
@@ -50,7 +50,7 @@ export function varySchedule(
 }
 
 /** A slow disk or network from the moment on, so that the rare state lasts. */
-function conditionAt({ draws, moment, constraints }: Variation): Step[] {
+function conditionAt({ draws, moment, constraints }: Variation): ScheduleStep[] {
   const fault = drawFault(draws, 'condition', constraints);
   if (fault === undefined) return [];
   const target = draws.pickFrom<Target>([`m${moment.member}`, `m${moment.member}`, 'all']);
@@ -58,7 +58,7 @@ function conditionAt({ draws, moment, constraints }: Variation): Step[] {
 }
 
 /** A fault right after the moment, at the member itself or at one that it depends on. */
-function disruptionAt({ draws, moment, timeoutMs, constraints }: Variation): Step[] {
+function disruptionAt({ draws, moment, timeoutMs, constraints }: Variation): ScheduleStep[] {
   const fault = drawFault(draws, 'disruption', constraints);
   if (fault === undefined) return [];
   const target = draws.pickFrom<Target>([`m${moment.member}`, `m${moment.member}`, 'leader', 'leader', 'follower']);
@@ -67,13 +67,13 @@ function disruptionAt({ draws, moment, timeoutMs, constraints }: Variation): Ste
 }
 
 /** Requests to the member itself, or to the leader. Some come a little later, when a client may have had a response. */
-function volleyAt({ draws, original, moment }: Variation): Step[] {
+function volleyAt({ draws, original, moment }: Variation): ScheduleStep[] {
   const via = draws.chance(0.75) ? (`m${moment.member}` as const) : 'leader';
   return drawVolley(draws, original.settings, { atMs: moment.atMs + draws.pickFrom([0, 0, 0, 2, 12]), via });
 }
 
 /** The steps of a newly drawn schedule for the same cluster, delayed until after the moment. */
-function sequel({ draws, original, moment, constraints }: Variation): Step[] {
+function sequel({ draws, original, moment, constraints }: Variation): ScheduleStep[] {
   const { steps } = drawSchedule(draws, { ...constraints, settings: original.settings });
   // Drop the steps that wait for an event, since events are counted from the start of the run. Also drop permanent faults and
   // new learners, since a run has at most one of each, and the original may already have it.

@@ -135,11 +135,11 @@ async function improve({
 
   const tried: Tried[] = [];
   /** The scenario after each adopted change. */
-  const steps: Checked[] = [];
+  const stages: Checked[] = [];
   let currentLatencies = before;
   /** Tries the values of one setting, and adopts the best if it is worth it. */
   const choose = async (kind: Candidate['kind'], path: string, values: readonly (string | readonly string[])[]) => {
-    const current = steps.at(-1) ?? today;
+    const current = stages.at(-1) ?? today;
     const best = await fastestOf(
       current,
       values.flatMap((value) =>
@@ -153,7 +153,7 @@ async function improve({
     const outcome = await compare(best, currentLatencies);
     if (outcome !== undefined) tried.push(outcome);
     if (!outcome?.isWorthIt) return;
-    steps.push(best!);
+    stages.push(best!);
     currentLatencies = outcome.after;
   };
 
@@ -171,7 +171,7 @@ async function improve({
   );
 
   // Measure the adopted changes under the other leaders.
-  const advised = tried.filter(({ isWorthIt }) => isWorthIt).map(({ change }, i) => ({ change, with: steps[i]! }));
+  const advised = tried.filter(({ isWorthIt }) => isWorthIt).map(({ change }, i) => ({ change, with: stages[i]! }));
   const { changes, slowLeaders } = await afterElection({ runner, today, advised, situation, indifference, check });
   return {
     tried: tried.map((each) => ({

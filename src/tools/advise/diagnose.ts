@@ -12,7 +12,7 @@ import {
   minimalSubset,
   RESOURCES,
   type Resource,
-  stepsOf,
+  remediesOf,
 } from '../../analysis/resources.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { type Health, keepsLeader, measureHealth } from './health.js';
@@ -81,7 +81,7 @@ export async function diagnose(cluster: AdvisedCluster, onHealth?: (health: Heal
 
 /** Tries ever longer timeouts until the leader is stable. They are the most common remedy, and the easiest to apply. */
 async function timeoutsThatKeepLeader(cluster: AdvisedCluster): Promise<Diagnosis['relief']> {
-  for (const change of stepsOf(longerTimeouts, cluster.today)) {
+  for (const change of remediesOf(longerTimeouts, cluster.today)) {
     const health = await healthWith(cluster, [change]);
     if (health === undefined || !keepsLeader(health)) continue;
     const again = (await healthWith(cluster, [change], FRESH_REPLICATION))!;
@@ -98,7 +98,7 @@ function isWorthARun({ isUsedUp, needsLeader }: Resource, health: Health): boole
   return isUsedUp?.({ errors: health.errors, losesLeader }) ?? !(needsLeader && losesLeader);
 }
 
-interface Step {
+interface ResourceRemedy {
   readonly resource: Resource;
   readonly change: Adjustment;
 }
@@ -109,36 +109,37 @@ interface Step {
  * that are not needed, and tries milder changes of the others.
  */
 async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagnosis> {
-  const changesOf = (steps: readonly Step[]): readonly Adjustment[] => steps.map(({ change }) => change);
+  const changesOf = (remedies: readonly ResourceRemedy[]): readonly Adjustment[] =>
+    remedies.map(({ change }) => change);
   const untried = new Set(
     RESOURCES.flatMap((resource) =>
-      stepsOf(resource, cluster.today)
+      remediesOf(resource, cluster.today)
         .slice(-1)
         .map((change) => ({ resource, change })),
     ),
   );
 
   // Add changes until the cluster is healthy. A change that may do harm is kept only if it completes the fix.
-  const tried: Step[] = [];
-  let fix: readonly Step[] = [];
+  const tried: ResourceRemedy[] = [];
+  let fix: readonly ResourceRemedy[] = [];
   let health = before;
   while (!isHealthy(health)) {
     // One problem may hide another: a full quota shows only once there is a leader.
-    const step = [...untried].find(({ resource }) => isWorthARun(resource, health));
-    if (step === undefined) break;
-    untried.delete(step);
-    const found = await healthWith(cluster, changesOf([...fix, step]));
+    const remedy = [...untried].find(({ resource }) => isWorthARun(resource, health));
+    if (remedy === undefined) break;
+    untried.delete(remedy);
+    const found = await healthWith(cluster, changesOf([...fix, remedy]));
     if (found === undefined) continue;
-    tried.push(step);
-    if (!step.resource.mayHarm || isHealthy(found)) [fix, health] = [[...fix, step], found];
+    tried.push(remedy);
+    if (!remedy.resource.mayHarm || isHealthy(found)) [fix, health] = [[...fix, remedy], found];
   }
-  const names = (steps: readonly Step[]): readonly string[] => steps.map(({ change }) => change.name);
+  const names = (remedies: readonly ResourceRemedy[]): readonly string[] => remedies.map(({ change }) => change.name);
   if (!isHealthy(health)) {
     const after = fix.length > 0 ? health : undefined;
     return { status: 'not-cured', before, cure: [], after, tried: names(tried), together: changesOf(fix) };
   }
   /** Replaces `fix` with another if that works, with fresh seeds too. */
-  const adoptIfHealthy = async (other: readonly Step[]): Promise<boolean> => {
+  const adoptIfHealthy = async (other: readonly ResourceRemedy[]): Promise<boolean> => {
     const found = await healthWith(cluster, changesOf(other));
     if (!isHealthy(found) || !isHealthy(await healthWith(cluster, changesOf(other), FRESH_REPLICATION))) return false;
     [fix, health] = [other, found!];
@@ -149,16 +150,17 @@ async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagn
   const last = fix.at(-1)!;
   await minimalSubset(fix, async (some) => some.includes(last) && adoptIfHealthy(some));
   // One change that removes the cause is better than several that put up with it.
-  for (const step of untried) {
-    if (fix.length > 1 && !step.resource.isLastResort && isWorthARun(step.resource, before))
-      await adoptIfHealthy([step]);
+  for (const remedy of untried) {
+    if (fix.length > 1 && !remedy.resource.isLastResort && isWorthARun(remedy.resource, before))
+      await adoptIfHealthy([remedy]);
   }
-  const needless = tried.filter((step) => !fix.includes(step));
+  const needless = tried.filter((remedy) => !fix.includes(remedy));
 
   // Replace each remaining change with the mildest one that is enough.
   for (const { resource } of fix.toReversed()) {
-    for (const change of stepsOf(resource, cluster.today).slice(0, -1)) {
-      if (await adoptIfHealthy(fix.map((step) => (step.resource === resource ? { resource, change } : step)))) break;
+    for (const change of remediesOf(resource, cluster.today).slice(0, -1)) {
+      if (await adoptIfHealthy(fix.map((remedy) => (remedy.resource === resource ? { resource, change } : remedy))))
+        break;
     }
   }
   return { status: 'cured', before, cure: changesOf(fix), after: health, tried: names(needless), together: [] };

@@ -1,7 +1,7 @@
 /*
  * Measures request latency under each possible leader, since any voter can win the next election.
  *
- * `today` is the scenario before the changes that `advise` recommends, and a *step* is the scenario after some of them.
+ * `today` is the scenario before the changes that `advise` recommends, and a *stage* is the scenario after some of them.
  * `situation.kinds` names one member of each group with equal machines and RTTs, so with only one kind, all leaders are alike.
  */
 
@@ -42,22 +42,22 @@ export async function afterElection(options: NextElectionOptions): Promise<{
   if (lasting.length === 0 && situation.kinds.length < 2) return { changes: [], slowLeaders: [] };
   const voters = votersOf(today.scenario).map(({ name }) => name);
   const { leader: currentLeader } = (advised.at(-1)?.with ?? today).scenario.cluster;
-  /** By step, then by voter, ms. */
+  /** By stage, then by voter, ms. */
   const latencies: (readonly number[])[] = [];
-  const steps = [today, ...lasting.map((each) => each.with)];
-  for (const step of steps)
-    latencies.push(await latencyByLeader({ voters, step, replications: FEW_REPLICATIONS }, options));
-  const changes = lasting.map(({ change }, step) => ({
+  const stages = [today, ...lasting.map((each) => each.with)];
+  for (const stage of stages)
+    latencies.push(await latencyByLeader({ voters, stage, replications: FEW_REPLICATIONS }, options));
+  const changes = lasting.map(({ change }, stage) => ({
     ...change,
     afterElection: voters
-      .map((leader, i) => ({ leader, before: latencies[step]![i]!, after: latencies[step + 1]![i]! }))
+      .map((leader, i) => ({ leader, before: latencies[stage]![i]!, after: latencies[stage + 1]![i]! }))
       .filter(({ leader }) => leader !== currentLeader),
   }));
 
   // Slow leaders are judged with all changes that need no patched client, which come first. Their latencies are printed beside those
   // of the changes, so they come from the same replications.
-  const unpatched = steps[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
-  const unpatchedMs = await latencyByLeader({ voters, step: unpatched, replications: FRESH_REPLICATIONS }, options);
+  const unpatched = stages[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
+  const unpatchedMs = await latencyByLeader({ voters, stage: unpatched, replications: FRESH_REPLICATIONS }, options);
   const minMs = Math.min(...unpatchedMs);
   // The current leader counts as the best unless another is noticeably faster.
   const best =
@@ -87,7 +87,7 @@ export async function slowestPossibleLeader(
   const { today, situation, indifference } = options;
   if (today.scenario.cluster.leader !== undefined || situation.kinds.length < 2) return undefined;
   const latencies = await latencyByLeader(
-    { voters: situation.kinds, step: today, replications: FRESH_REPLICATIONS },
+    { voters: situation.kinds, stage: today, replications: FRESH_REPLICATIONS },
     options,
   );
   const worstMs = Math.max(...latencies);
@@ -98,20 +98,20 @@ export async function slowestPossibleLeader(
 
 interface LeaderRuns {
   readonly voters: readonly string[];
-  readonly step: Checked;
+  readonly stage: Checked;
   readonly replications: readonly number[];
 }
 
 /** The mean latency while each of the voters leads, ms. */
 async function latencyByLeader(
-  { voters, step, replications }: LeaderRuns,
+  { voters, stage, replications }: LeaderRuns,
   { runner, check }: Pick<NextElectionOptions, 'runner' | 'check'>,
 ): Promise<number[]> {
   const cases = voters.flatMap((leader) => {
-    const led = check(changed(step.document, { 'cluster.leader': leader })) ?? step;
+    const led = check(changed(stage.document, { 'cluster.leader': leader })) ?? stage;
     return replications.map((replication) => ({ ...led, replication }));
   });
   // A run in which no request ends counts as slow.
-  const all = (await measureLatencies(runner, cases)).map((ms) => ms ?? step.scenario.stop.afterUs / 1000);
+  const all = (await measureLatencies(runner, cases)).map((ms) => ms ?? stage.scenario.stop.afterUs / 1000);
   return voters.map(() => mean(all.splice(0, replications.length)));
 }

@@ -4,7 +4,7 @@
 
 import { groupBy } from '../../engine/index.js';
 import { scrapesOf } from './formats/scrape.js';
-import type { DiskHistory, DiskStep, ParsedInput, RecordedMetrics } from './parsed-input.js';
+import type { DiskHistory, DiskInterval, ParsedInput, RecordedMetrics } from './parsed-input.js';
 import { type Labels, Samples } from './samples.js';
 
 /** A series as a Prometheus recorded it. */
@@ -38,10 +38,10 @@ export function recordedIn(all: readonly RecordedSeries[], sourceName?: string):
         samples: Samples.of(byTime.get(atSec)!),
       }),
     );
-    const steps = stepsIn(series);
-    return steps.length === 0
+    const intervals = intervalsIn(series);
+    return intervals.length === 0
       ? metrics
-      : [...metrics, { kind: 'disk-history', source, endpoint, steps } satisfies DiskHistory];
+      : [...metrics, { kind: 'disk-history', source, endpoint, intervals } satisfies DiskHistory];
   });
 }
 
@@ -67,7 +67,7 @@ export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): reado
 /**
  * The increase of the fsync histogram from each sample to the next. An interval in which the count fell (a restart) is skipped.
  */
-export function stepsIn(series: readonly RecordedSeries[]): readonly DiskStep[] {
+export function intervalsIn(series: readonly RecordedSeries[]): readonly DiskInterval[] {
   const fsyncs = series.filter(({ metric }) => metric['__name__']?.startsWith(FSYNC));
   const snapshots = [...valuesByTime(fsyncs)]
     .sort(([a], [b]) => a - b)

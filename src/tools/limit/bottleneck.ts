@@ -133,7 +133,7 @@ function reliefsFor(adjustable: Adjustable, { worst }: VariantResult): readonly 
   };
   return RESOURCES.filter((resource) => hasFaults || resource !== shorterTimeouts).flatMap((resource) => {
     const isUsedUp = resource.isUsedUp?.(signs) ?? false;
-    const relief = resource.relief?.(adjustable) ?? (isUsedUp ? resource.steps?.(adjustable).at(-1) : undefined);
+    const relief = resource.relief?.(adjustable) ?? (isUsedUp ? resource.remedies?.(adjustable).at(-1) : undefined);
     return relief && changesSomething(relief) ? { ...relief, resource, isUsedUp } : [];
   });
 }

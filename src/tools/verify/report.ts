@@ -1,8 +1,8 @@
 /*
  * The HTML report of `etcdsim verify`, which compares *trials* (runs on real servers) with simulated runs.
  *
- * Charts divide the time into *steps*, and show statistics of the requests that ended in each step. `counted` are the trials that
- * the comparison uses, and *milestones* are the stages of a control plane's start.
+ * Charts divide the time into intervals, and show statistics of the requests that ended in each. `counted` are the trials
+ * that the comparison uses, and *milestones* are the stages of a control plane's start.
  */
 
 import { rangeOf } from '../../analysis/verify/agreement.js';
@@ -16,18 +16,18 @@ import type { TrialComparison } from './comparison.js';
 import type { VerifyPlan } from './plan.js';
 import { comparisonTable, conclusionOf, remarksOf, stepTable } from './text.js';
 
-const STEPS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
-const MAX_STEPS = 50;
+const INTERVALS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
+const MAX_INTERVALS = 50;
 /** The maximum number of events in the timeline table. */
 const MAX_EVENTS = 40;
 
-/** The shortest round step, in µs, that divides a run of this length into at most `MAX_STEPS` steps; at most one hour. */
-export function stepFor(endUs: number): number {
-  return 1e6 * (STEPS_SEC.find((step) => endUs / 1e6 / step <= MAX_STEPS) ?? 3600);
+/** The shortest round interval, in µs, that divides a run of this length into at most `MAX_INTERVALS` intervals; at most one hour. */
+export function intervalFor(endUs: number): number {
+  return 1e6 * (INTERVALS_SEC.find((sec) => endUs / 1e6 / sec <= MAX_INTERVALS) ?? 3600);
 }
 
 /** The comparison, and the measured timeline over the simulated one. */
-export function verifyReport(plan: VerifyPlan, comparison: TrialComparison, stepUs: number): ReportOfCommand {
+export function verifyReport(plan: VerifyPlan, comparison: TrialComparison, intervalUs: number): ReportOfCommand {
   const { name } = plan.scenario;
   const { answer, reason } = conclusionOf(comparison);
   const { head, rows } = comparisonTable(comparison);
@@ -44,9 +44,9 @@ export function verifyReport(plan: VerifyPlan, comparison: TrialComparison, step
     xLabel: 'time',
     xUnit: 's',
     yLabel,
-    series: seriesOf(comparison, stepUs, pickValue),
+    series: seriesOf(comparison, intervalUs, pickValue),
   });
-  const perSec = (count: number): number => (count * 1e6) / stepUs;
+  const perSec = (count: number): number => (count * 1e6) / intervalUs;
   const summary: ReportSection = {
     question: ['Does real etcd behave as ', { setting: name }, ' is simulated?'],
     answer: sentences(plan.warning ?? '', answer),
@@ -74,7 +74,7 @@ export function verifyReport(plan: VerifyPlan, comparison: TrialComparison, step
     reason: 'The first trial that counts, and the first simulated run.',
     figure: isControlPlaneStart
       ? undefined
-      : overTime('Median latency of successful requests', 'latency (ms)', (step) => step.medianMs),
+      : overTime('Median latency of successful requests', 'latency (ms)', (stats) => stats.medianMs),
     table: eventTable(comparison),
     notes: [],
   };
@@ -94,29 +94,29 @@ function stepSections(comparison: TrialComparison): readonly ReportSection[] {
   return [{ question: ['What became of each step?'], answer: '', reason, figure: undefined, table, notes: [] }];
 }
 
-/** Two series with one value per step: the median and the range of the simulated runs, and the points of the trials. */
+/** Two series with one value per interval: the median and the range of the simulated runs, and the points of the trials. */
 function seriesOf(
   { simulated, counted }: TrialComparison,
-  stepUs: number,
+  intervalUs: number,
   pickValue: (moment: IntervalStats) => number | undefined,
 ): readonly FigureSeries[] {
-  const middleSec = (step: number): number => ((step + 0.5) * stepUs) / 1e6;
-  const steps = Math.max(...simulated.map(({ moments }) => moments.length));
-  const simulatedPoints = Array.from({ length: steps }, (_, step) => step).flatMap((step) => {
-    const values = simulated.flatMap(({ moments }) => (moments[step] && pickValue(moments[step])) ?? []);
+  const middleSec = (i: number): number => ((i + 0.5) * intervalUs) / 1e6;
+  const intervals = Math.max(...simulated.map(({ moments }) => moments.length));
+  const simulatedPoints = Array.from({ length: intervals }, (_, i) => i).flatMap((i) => {
+    const values = simulated.flatMap(({ moments }) => (moments[i] && pickValue(moments[i])) ?? []);
     if (values.length === 0) return [];
     const { median, min, max } = rangeOf(values);
-    return [[middleSec(step), median, min, max] as const];
+    return [[middleSec(i), median, min, max] as const];
   });
   const measuredPoints = counted.flatMap(({ trial }) =>
-    intervalStatsOf(trial, stepUs).flatMap((moment, step) => {
+    intervalStatsOf(trial, intervalUs).flatMap((moment, i) => {
       const value = pickValue(moment);
-      return value === undefined ? [] : [[middleSec(step), value] as const];
+      return value === undefined ? [] : [[middleSec(i), value] as const];
     }),
   );
   return [
-    // If some steps have no value, as in an outage, show dots, since a line would hide the gap.
-    { name: 'simulated', points: simulatedPoints, hasDots: simulatedPoints.length < steps },
+    // If some intervals have no value, as in an outage, show dots, since a line would hide the gap.
+    { name: 'simulated', points: simulatedPoints, hasDots: simulatedPoints.length < intervals },
     { name: 'measured', points: measuredPoints.sort(([a], [b]) => a - b), measured: true },
   ];
 }

@@ -18,7 +18,7 @@ import type { RunResult } from '../../run/result.js';
 
 export interface VerifyJob extends SimulationJob {
   /** The length of the intervals (`moments`) of the report's time series; undefined if they are not wanted. */
-  readonly stepUs: number | undefined;
+  readonly intervalUs: number | undefined;
   /** The overhead and the stalls that were measured on the real servers. */
   readonly allowance: Allowance;
 }
@@ -33,12 +33,12 @@ export interface Simulated {
   readonly endUs: number;
 }
 
-export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, context) =>
+export default jobHandler<VerifyJob, Simulated>(({ intervalUs, allowance, ...job }, context) =>
   simulate(
     job,
     {
       // Part of the cache key: what the result depends on besides the run.
-      about: ['verify', stepUs, allowance],
+      about: ['verify', intervalUs, allowance],
       keeps: OBSERVED_PARTS,
       observe(observations, scenario) {
         const observedIn = observe(observations, scenario);
@@ -49,7 +49,7 @@ export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, 
             replication,
             values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),
             attempts: observed.attempts,
-            moments: stepUs === undefined ? [] : intervalStatsOf(observed, stepUs),
+            moments: intervalUs === undefined ? [] : intervalStatsOf(observed, intervalUs),
             timeline: output.result.timeline,
             endUs: observed.endUs,
           };

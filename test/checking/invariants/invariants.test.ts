@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { invariants, SafetyMonitor, type Violation, ViolationError } from '../../../src/checking/index.js';
-import type { MemberEvent, MemberStep, RoleChange } from '../../../src/model/etcd/index.js';
+import type { MemberEvent, RoleChange, SafetyChange } from '../../../src/model/etcd/index.js';
 import type { Entry } from '../../../src/model/raft/types.js';
 
-type Event = MemberStep | RoleChange;
+type Event = SafetyChange | RoleChange;
 
-/** A member, such as `m1`, and an event on that member. Steps are one millisecond apart. */
-type Step = readonly [member: string, event: Event];
+/** A member, such as `m1`, and an event on that member. Events are one millisecond apart. */
+type TraceEvent = readonly [member: string, event: Event];
 
 const contents = Array.from({ length: 100 }, (_, i) => ({ content: i }));
 /** @param content 0 for the empty entry of a new leader */
@@ -33,20 +33,20 @@ const snapshot = (index: number, term: number): Event => ({ kind: 'snapshot-stor
 const crash: Event = { kind: 'crashed' };
 
 /** The first violation of each property. */
-function watch(steps: readonly Step[]): Violation[] {
+function watch(events: readonly TraceEvent[]): Violation[] {
   const found = new Map<string, Violation>();
   const monitor = new SafetyMonitor(invariants, [], (violation) => {
     if (!found.has(violation.property)) found.set(violation.property, violation);
   });
-  steps.forEach(([member, event], i) => {
+  events.forEach(([member, event], i) => {
     monitor.observe({ atUs: i * 1000, member, ...event } as MemberEvent);
   });
   return [...found.values()];
 }
 
 /** Two terms: m1 leads, replicates and crashes. Then m2 takes over and overwrites m1's unreplicated entry, and m1 restarts. */
-const goodTrace: readonly Step[] = [
-  ...['m1', 'm2', 'm3'].map((member): Step => [member, voters(0, ['m1', 'm2', 'm3'])]),
+const goodTrace: readonly TraceEvent[] = [
+  ...['m1', 'm2', 'm3'].map((member): TraceEvent => [member, voters(0, ['m1', 'm2', 'm3'])]),
   ['m1', term(1)],
   ['m1', vote(1, 'm1')],
   ['m2', term(1)],
@@ -92,8 +92,8 @@ const goodTrace: readonly Step[] = [
   ['m2', acknowledge(4, 2)],
 ];
 
-/** Steps that violate a property when they follow the good trace, with the expected message. */
-const wrong: readonly [property: string, steps: readonly Step[], text: string][] = [
+/** Events that violate a property when they follow the good trace, with the expected message. */
+const wrong: readonly [property: string, events: readonly TraceEvent[], text: string][] = [
   ['Election Safety', [['m3', leads(2)]], 'term 2 has two leaders: m2 since 23.000 ms, m3 since 46.000 ms'],
   ['One Vote per Term', [['m3', vote(2, 'm1')]], 'm3 voted for m2 in term 2 and votes for m1 too'],
   ['One Vote per Term', [['m3', vote(2)]], 'm3 voted for m2 in term 2 and takes its vote back'],
@@ -190,7 +190,7 @@ const wrong: readonly [property: string, steps: readonly Step[], text: string][]
 
 describe('the safety monitor', () => {
   it('accepts a valid trace that contains every kind of event', () => {
-    const steps: Step[] = [
+    const events: TraceEvent[] = [
       ...goodTrace,
       ['m2', { kind: 'stepped-down', term: 2, cause: { kind: 'no-quorum' } }],
       ['m1', { kind: 'campaigned', term: 3, preVote: false, cause: { kind: 'requested' } }],
@@ -201,12 +201,12 @@ describe('the safety monitor', () => {
       ['m1', { kind: 'lease-checkpointed', leaseId: 7, remainingSec: 5 }],
       ['m1', { kind: 'lease-started', leaseId: 7, ttlSec: 60, givenSec: 5 }],
     ];
-    expect(watch(steps)).toEqual([]);
-    expect(new Set(steps.map(([, { kind }]) => kind)).size).toBe(18);
+    expect(watch(events)).toEqual([]);
+    expect(new Set(events.map(([, { kind }]) => kind)).size).toBe(18);
   });
 
-  it.each(wrong)('reports a violation of %s (case %#)', (property, steps, text) => {
-    const violations = watch([...goodTrace, ...steps]);
+  it.each(wrong)('reports a violation of %s (case %#)', (property, events, text) => {
+    const violations = watch([...goodTrace, ...events]);
     expect(violations.map((violation) => violation.property)).toContain(property);
     expect(violations.find((violation) => violation.property === property)?.text).toBe(text);
   });
@@ -218,32 +218,32 @@ describe('the safety monitor', () => {
   });
 
   it('requires a member to apply a snapshot before the entries that follow it', () => {
-    const stored: Step[] = [
+    const stored: TraceEvent[] = [
       ['m3', snapshot(3, 2)],
       ['m3', commit(4, 2)],
     ];
-    const goesOn: Step = ['m3', apply(entry(4, 2))];
-    const applied: Step = ['m3', { kind: 'snapshot-applied', index: 3 }];
+    const goesOn: TraceEvent = ['m3', apply(entry(4, 2))];
+    const applied: TraceEvent = ['m3', { kind: 'snapshot-applied', index: 3 }];
     expect(watch([...goodTrace, ...stored, applied, goesOn])).toEqual([]);
     expect(watch([...goodTrace, ...stored, goesOn]).map(({ text }) => text)).toEqual(['m3 applies index 4 after 0']);
     // A newer snapshot may be stored while the entries after the previous snapshot are still being applied.
-    const newer: Step = ['m3', snapshot(4, 2)];
+    const newer: TraceEvent = ['m3', snapshot(4, 2)];
     expect(watch([...goodTrace, ...stored, applied, newer, goesOn])).toEqual([]);
   });
 
   it('accepts an acknowledgement that is backed by a quorum of the previous configuration', () => {
-    const steps: Step[] = [
+    const events: TraceEvent[] = [
       ['m2', append(entry(5, 2))],
       ['m3', append(entry(5, 2))],
       ['m2', commit(5, 2)],
       ['m2', acknowledge(5, 2)],
     ];
-    expect(watch([...goodTrace, ...steps])).toEqual([]);
+    expect(watch([...goodTrace, ...events])).toEqual([]);
   });
 
   it('requires the quorums of consecutive configurations to intersect', () => {
     const found = (...configs: Event[]): string[] =>
-      watch(configs.map((config): Step => ['m1', config])).map(({ text }) => text);
+      watch(configs.map((config): TraceEvent => ['m1', config])).map(({ text }) => text);
     expect(found(voters(0, ['a', 'b', 'c']), voters(1, ['a', 'b', 'c', 'd']))).toEqual([]);
     expect(found(voters(0, ['a', 'b', 'c']), voters(1, ['a', 'b', 'c', 'd', 'e']))).toEqual([
       'a b can decide for the voters a b c without any that the next voters need: a b c d e',

@@ -5,7 +5,7 @@ import { leaderless, leaderships } from '../../../src/page/charts/leadership.js'
 import { latencyLines, latencyQuantile, visibleRequests } from '../../../src/page/charts/request-dots.js';
 import { errorRates, requestRates, totalRates } from '../../../src/page/charts/request-rates.js';
 import { faultStretches, lengthSec, secondsAt } from '../../../src/page/charts/time.js';
-import { usualWays } from '../../../src/page/charts/usual-steps.js';
+import { usualWays } from '../../../src/page/charts/usual-hops.js';
 import { QUESTIONS } from '../../../src/page/lessons/questions.js';
 import { simulate } from '../../../src/page/simulate.js';
 import { countedIn } from '../../../src/run/recording/counted.js';
@@ -160,12 +160,12 @@ describe('the leader timeline', () => {
 describe('the typical path of a request', () => {
   test('has three hops through the leader and five through a follower', () => {
     const usual = usualWays(crash)!;
-    expect(usual.stepMs).toBe(15);
-    expect(usual.ways.map(({ asked, steps }) => [asked, steps.length])).toEqual([
+    expect(usual.hopMs).toBe(15);
+    expect(usual.ways.map(({ asked, hops }) => [asked, hops.length])).toEqual([
       ['a follower', 5],
       ['the leader', 3],
     ]);
-    for (const { steps, ms } of usual.ways) expect(ms / (steps.length * 15)).toBeCloseTo(1, 0);
+    for (const { hops, ms } of usual.ways) expect(ms / (hops.length * 15)).toBeCloseTo(1, 0);
   });
 
   test('ignores the few requests that pick leader sends before it finds the leader', () => {

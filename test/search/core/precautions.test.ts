@@ -47,20 +47,20 @@ describe('with asynchronous writes', () => {
   });
 
   it('a leader may hold a committed entry only in memory and overwrite the entry on disk later', () => {
-    type Step = Omit<CoreStep, 'atMs'>;
-    const receive = (member: number, type: string, peer: number): Step => ({
+    type UntimedCoreStep = Omit<CoreStep, 'atMs'>;
+    const receive = (member: number, type: string, peer: number): UntimedCoreStep => ({
       action: 'receive',
       member,
       peer,
       message: { type, sentMs: 0, nth: 0 },
     });
-    const exchange = (from: number, type: string, ...peers: number[]): Step[] =>
+    const exchange = (from: number, type: string, ...peers: number[]): UntimedCoreStep[] =>
       peers.flatMap((peer) => [receive(peer, type, from), receive(from, `${type}Resp`, peer)]);
-    const elect = (member: number, ...voters: number[]): Step[] => [
+    const elect = (member: number, ...voters: number[]): UntimedCoreStep[] => [
       { action: 'campaign', member },
       ...exchange(member, 'MsgVote', ...voters),
     ];
-    const steps: Step[] = [
+    const steps: UntimedCoreStep[] = [
       ...elect(1, 2),
       { action: 'stall-disk', member: 1 },
       ...elect(2, 3),

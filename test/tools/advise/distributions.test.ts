@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RESOURCES, stepsOf } from '../../../src/analysis/resources.js';
+import { RESOURCES, remediesOf } from '../../../src/analysis/resources.js';
 import { hashScript, moveLeaderScript, statusScript } from '../../../src/explain/etcdctl-scripts.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
@@ -41,7 +41,7 @@ test('the settings for OpenShift use a hardware speed profile and a quota in GiB
 /** The largest change that advise tries for a resource, with its rollout instructions. */
 function fixFor(resource: string, cluster: object) {
   const today = clusterOf(cluster);
-  const fix = stepsOf(RESOURCES.find(({ name }) => name === resource)!, today).at(-1)!;
+  const fix = remediesOf(RESOURCES.find(({ name }) => name === resource)!, today).at(-1)!;
   const steps = [{ seeds: 1, unsafeSeeds: 0, leaderlessMs: 0, writes: 1, failed: 0, longestWaitMs: 1 }];
   const advice = { health: { cure: [fix] }, fixRollout: { order: 'leader-last', isSafe: true, steps } };
   const sections = fixRolloutSection(advice as unknown as Advice, today.scenario);

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { RESOURCES, stepsOf } from '../../../src/analysis/resources.js';
+import { RESOURCES, remediesOf } from '../../../src/analysis/resources.js';
 import type { ResolvedScenario } from '../../../src/scenario/config.js';
 import type { Advice, Change } from '../../../src/tools/advise/advice.js';
 import { type Rollout, restartRollout } from '../../../src/tools/advise/rollout.js';
@@ -174,7 +174,7 @@ describe('the commands of advise, on real etcd', {
 
   test('raise the request size limit only so far that a member can still restart after the largest request', async () => {
     const today = clusterOf({ version: '3.4' });
-    const fix = stepsOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
+    const fix = remediesOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
     const fixRollout = await restartRollout(runner(), today, { timeouts: undefined, keepsLeader: true });
     const [first, second] = (await start(3)) as [RealMember, RealMember];
     const bytes = Number(fix.flags!.split('=')[1]) - 100;

@@ -46,7 +46,7 @@ export function commonJsBody(code: string, syntax: Syntax): string {
 const DEFAULT = `${HOST}_default`;
 const EXPORT_DEFAULT = /^export(?:\s|\/\*[\s\S]*?\*\/|\/\/.*)*?default/;
 
-/** The body returns a generator. Its first step declares the module's exports, and its second runs the module's code. */
+/** The body returns a generator. Its first `next` declares the module's exports, and its second runs the module's code. */
 export function esModuleBody(code: string, syntax: Syntax): { body: string; imports: readonly StaticImport[] } {
   const imports: StaticImport[] = [];
   /** The expression that stands for each imported variable. */

@@ -34,7 +34,7 @@ interface Instance {
 }
 
 /** Yields whatever has to be awaited. */
-type Steps = Generator<Promise<unknown>, void>;
+type EvaluationTask = Generator<Promise<unknown>, void>;
 
 const nodeRequire = createRequire(import.meta.url);
 /** Counts the imports of foreign modules, to give each a unique URL. */
@@ -97,16 +97,16 @@ export class Evaluation {
     }
     for (const { specifier } of file.imports)
       instance.imports.push(this.link(this.graph.resolve(file, 'import', specifier)));
-    const steps = file.start(this.hostOf(instance));
-    // The first step declares the exports, and the second runs the module's code.
-    void steps.next();
-    instance.run = () => steps.next();
+    const body = file.start(this.hostOf(instance));
+    // The first `next` declares the exports, and the second runs the module's code.
+    void body.next();
+    instance.run = () => body.next();
     exportStars(instance);
     return instance;
   }
 
   /** Runs a module after its imports. @param seen the modules that this traversal has reached, to break import cycles */
-  private *evaluate(instance: Instance, seen: Set<Instance>): Steps {
+  private *evaluate(instance: Instance, seen: Set<Instance>): EvaluationTask {
     if (instance.isDone || seen.has(instance)) return;
     seen.add(instance);
     for (const imported of instance.imports) {

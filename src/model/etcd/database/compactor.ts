@@ -70,14 +70,14 @@ export class Compactor {
         continue;
       }
       const versionsBefore = file.versions;
-      const step = file.sweep(decisions.limits.compactedVersions);
+      const batch = file.sweep(decisions.limits.compactedVersions);
       const hasDeleted = file.versions < versionsBefore;
-      yield* wait<void>((done) => program.run(config.cpu.compactUs * step.scanned, done, undefined));
+      yield* wait<void>((done) => program.run(config.cpu.compactUs * batch.scanned, done, undefined));
       // Unless its deletions force a commit, the last batch is committed with whatever comes next.
-      const isCommitted = !step.isOver || (commitsDeletions && hasDeleted);
-      if (isCommitted) yield* wait<void>((done) => backend.commitHeld(step.rewrittenPages, done));
+      const isCommitted = !batch.isOver || (commitsDeletions && hasDeleted);
+      if (isCommitted) yield* wait<void>((done) => backend.commitHeld(batch.rewrittenPages, done));
       backend.release();
-      if (step.isOver) continue;
+      if (batch.isOver) continue;
       // Some releases pace batches with a ticker instead of a sleep. After a slow batch its tick is already due, so
       // others get the lock only once before the next batch.
       nextBatchUs = hasTicker ? Math.max(nextBatchUs + PAUSE_US, simulator.nowUs) : simulator.nowUs + PAUSE_US;

@@ -42,7 +42,7 @@ export interface Sweep {
 }
 
 /** The result of one batch of a sweep. */
-export interface SweepStep {
+export interface SweepBatch {
   readonly sweep: Sweep;
   /** How many versions the batch has scanned. */
   readonly scanned: number;
@@ -146,7 +146,7 @@ export class LeafPages {
   }
 
   /** Scans the versions from `sweep.revision` on, about `limit` of them, and deletes those that are outdated. */
-  sweep(sweep: Sweep, limit: number): SweepStep {
+  sweep(sweep: Sweep, limit: number): SweepBatch {
     const { outdated, upTo } = sweep;
     if (this.isLent || this.isBorrowed) this.reallocate(this.counts.length);
     // Revisions have fractions here (see `append`), so `< upTo + 1` includes all changes of the revision `upTo`.

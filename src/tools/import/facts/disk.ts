@@ -14,7 +14,7 @@ import { durationText } from '../../../words/duration.js';
 import { type Annotated, derived, read } from '../annotated.js';
 import { ownIdOf } from '../member-ids.js';
 import { type MeasuredMember, memberWith } from '../members.js';
-import { type DiskHistory, type DiskStep, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
+import { type DiskHistory, type DiskInterval, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { Samples } from '../samples.js';
 import { memberCalled, membersInFileName } from '../table-names.js';
 
@@ -80,27 +80,27 @@ function trimmed(buckets: readonly HistogramBucket[]): readonly HistogramBucket[
 const SLOW_FACTOR = 3;
 const SLOW_MARGIN_SEC = 0.005;
 
-/** Minimum number of fsyncs per step, which is the interval between two samples of Prometheus. */
-const MIN_FSYNCS_PER_STEP = 20;
+/** Minimum number of fsyncs in an interval between two samples of Prometheus. */
+const MIN_FSYNCS_PER_INTERVAL = 20;
 
-/** Minimum number of slow steps that count as slow phases. */
-const MIN_SLOW_STEPS = 2;
+/** Minimum number of slow intervals that count as slow phases. */
+const MIN_SLOW_INTERVALS = 2;
 
 /**
- * A disk that alternates between normal and slow phases. A slow phase is a run of consecutive slow steps.
+ * A disk that alternates between normal and slow phases. A slow phase is a run of consecutive slow intervals.
  *
  * @returns undefined if the history is too short, or if the disk was slow hardly ever or most of the time
  */
 export function diskWithPhases(member: MeasuredMember, histories: readonly DiskHistory[]): Annotated | undefined {
   const history = histories.find(({ endpoint }) => member.knownAs.includes(endpoint));
-  const steps = history?.steps.filter(({ gained }) => fsyncCount(gained) >= MIN_FSYNCS_PER_STEP) ?? [];
-  if (steps.length < 5) return undefined;
-  const usualSec = median(steps.map(meanSec));
-  const isSlow = (step: DiskStep) => meanSec(step) > Math.max(SLOW_FACTOR * usualSec, usualSec + SLOW_MARGIN_SEC);
-  const slow = steps.filter(isSlow);
-  const phases = steps.filter((step, i) => isSlow(step) && (i === 0 || !isSlow(steps[i - 1]!))).length;
-  if (slow.length < MIN_SLOW_STEPS || slow.length > steps.length / 2) return undefined;
-  const normal = steps.filter((step) => !isSlow(step));
+  const intervals = history?.intervals.filter(({ gained }) => fsyncCount(gained) >= MIN_FSYNCS_PER_INTERVAL) ?? [];
+  if (intervals.length < 5) return undefined;
+  const usualSec = median(intervals.map(meanSec));
+  const isSlow = (each: DiskInterval) => meanSec(each) > Math.max(SLOW_FACTOR * usualSec, usualSec + SLOW_MARGIN_SEC);
+  const slow = intervals.filter(isSlow);
+  const phases = intervals.filter((each, i) => isSlow(each) && (i === 0 || !isSlow(intervals[i - 1]!))).length;
+  if (slow.length < MIN_SLOW_INTERVALS || slow.length > intervals.length / 2) return undefined;
+  const normal = intervals.filter((each) => !isSlow(each));
   const slowSec = sum(slow.map(({ seconds }) => seconds));
   const normalSec = sum(normal.map(({ seconds }) => seconds));
   const { fsync, ...cpu } = measuredDisk(fsyncsIn(normal), 'virtual-disk');
@@ -124,17 +124,17 @@ export function hasSlowPhases(member: MeasuredMember, parsedInputs: readonly Par
 
 const fsyncCount = (gained: Samples): number => gained.value(`${FSYNC}_count`) ?? 0;
 
-const meanSec = ({ gained }: DiskStep): number => (gained.value(`${FSYNC}_sum`) ?? 0) / fsyncCount(gained);
+const meanSec = ({ gained }: DiskInterval): number => (gained.value(`${FSYNC}_sum`) ?? 0) / fsyncCount(gained);
 
-function overallMeanSec(steps: readonly DiskStep[]): number {
+function overallMeanSec(intervals: readonly DiskInterval[]): number {
   return (
-    sum(steps.map((step) => meanSec(step) * fsyncCount(step.gained))) /
-    sum(steps.map(({ gained }) => fsyncCount(gained)))
+    sum(intervals.map((each) => meanSec(each) * fsyncCount(each.gained))) /
+    sum(intervals.map(({ gained }) => fsyncCount(gained)))
   );
 }
 
-function fsyncsIn(steps: readonly DiskStep[]): readonly HistogramBucket[] {
-  return fsyncsOf(Samples.sum(steps.map(({ gained }) => gained)));
+function fsyncsIn(intervals: readonly DiskInterval[]): readonly HistogramBucket[] {
+  return fsyncsOf(Samples.sum(intervals.map(({ gained }) => gained)));
 }
 
 const secondsText = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;

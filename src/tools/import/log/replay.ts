@@ -37,7 +37,7 @@ const MAX_FAULT_SEC = 300;
 const MAX_FAULTS = 40;
 
 /** A fault with its period in log time. `fault` builds it once its scenario time `at` is known. */
-interface Step {
+interface LoggedFault {
   readonly fromSec: number;
   readonly toSec: number;
   readonly fault: (at: string) => Annotated;
@@ -55,7 +55,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number, is
   const transfers = changes.filter(
     ({ isTransfer, from, to, atSec }) => isTransfer && scenarioNameOf(to) && !during(from, atSec),
   );
-  const steps: readonly Step[] = [
+  const logged: readonly LoggedFault[] = [
     ...longest.map((anomaly) => {
       const { member, fromSec, toSec, isMeasured } = anomaly;
       // An anomaly of unknown length lasts at least three election timeouts, so that the other members notice it.
@@ -84,8 +84,8 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number, is
   ].sort((a, b) => a.fromSec - b.fromSec);
   const quietSec = Math.max(QUIET.minSec, QUIET.timeouts * electionSec);
   // Scenario time is log time minus `shiftSec`, which grows with each quiet period that is shortened.
-  let [shiftSec, endSec] = [steps[0]!.fromSec - START_SEC, steps[0]!.fromSec];
-  const faults = steps.map(({ fromSec, toSec, fault }) => {
+  let [shiftSec, endSec] = [logged[0]!.fromSec - START_SEC, logged[0]!.fromSec];
+  const faults = logged.map(({ fromSec, toSec, fault }) => {
     shiftSec += Math.max(0, fromSec - endSec - quietSec);
     endSec = Math.max(endSec, toSec);
     return fault(durationSetting(fromSec - shiftSec));
@@ -93,12 +93,12 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number, is
   const renamed = cast.filter(
     ({ name, member }) => member && member.name !== name && anomalies.some((each) => each.member === name),
   );
-  const isShortened = shiftSec > steps[0]!.fromSec - START_SEC;
+  const isShortened = shiftSec > logged[0]!.fromSec - START_SEC;
   return {
     faults,
-    leader: scenarioNameOf(leaderAt(steps[0]!.fromSec - 1e-3)),
+    leader: scenarioNameOf(leaderAt(logged[0]!.fromSec - 1e-3)),
     stopAfter: `${Math.ceil(endSec - shiftSec + quietSec)}s`,
-    leaderChanges: changes.filter(({ atSec }) => atSec >= steps[0]!.fromSec).length,
+    leaderChanges: changes.filter(({ atSec }) => atSec >= logged[0]!.fromSec).length,
     notes: [
       ...renamed.map(({ name, member }) => `${member!.name} stands for ${name}.`),
       ...(isShortened ? [`Quiet times are shortened to ${quietSec} s.`] : []),

@@ -5,7 +5,7 @@ import { groupBy } from '../../../engine/index.js';
 import { hiddenAddress } from '../../../words/address.js';
 import { seriesIn, warningsIn } from '../formats/prometheus-answer.js';
 import type { DiskHistory, Gap, ParsedInput } from '../parsed-input.js';
-import { instanceOf, type RecordedSeries, recordedIn, stepsIn, withRecordedScrapes } from '../recorded.js';
+import { instanceOf, intervalsIn, type RecordedSeries, recordedIn, withRecordedScrapes } from '../recorded.js';
 import { Address } from './http.js';
 
 export interface PrometheusQuery {
@@ -77,7 +77,7 @@ async function diskHistories(query: RunningQuery): Promise<readonly DiskHistory[
     kind: 'disk-history',
     source: endpoint,
     endpoint,
-    steps: stepsIn(series),
+    intervals: intervalsIn(series),
   }));
 }
 

@@ -1,6 +1,6 @@
 /*
- * Compares the network delays at which a simulated and a real cluster lose their leader. A *step* raises the egress delay of
- * all members at once. A *kill* raises it gradually, and then crashes the leader.
+ * Compares the network delays at which a simulated and a real cluster lose their leader. A *delay step* raises the egress
+ * delay of all members at once. A *kill* raises it gradually, and then crashes the leader.
  *
  * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.

@@ -10,7 +10,7 @@ import { type Eviction, FitnessState, type Preference } from '../../../../src/mo
 import { balancers, type PickResult, type PolicyEnv } from '../../../../src/model/client/index.js';
 
 type Place = string | string[];
-interface Step {
+interface DecisionStep {
   event: string;
   member: string;
   leader: string | null;
@@ -37,7 +37,7 @@ interface Case {
   policy: string;
   members: number;
   goOnly?: string;
-  steps: Step[];
+  steps: DecisionStep[];
 }
 
 const CASES: Case[] = JSON.parse(
@@ -60,7 +60,7 @@ const ROUND_MS = 500;
 interface Subject {
   shared: unknown;
   /** @returns whether the event triggers a poll */
-  tell(step: Step): boolean;
+  tell(step: DecisionStep): boolean;
   eviction?(endpoint: string): Eviction;
 }
 
@@ -81,9 +81,9 @@ function judging(preference: Preference, endpoints: string[]): Subject {
       if (state.askProbe(endpoint)) probed.add(endpoint);
     }
   };
-  const status = ({ member, leader, term, applied = 0, learner = false }: Step): boolean =>
+  const status = ({ member, leader, term, applied = 0, learner = false }: DecisionStep): boolean =>
     state.responded(member, { leader: leader ?? undefined, term, appliedIndex: applied, isLearner: learner });
-  const playRound = (step: Step): void => {
+  const playRound = (step: DecisionStep): void => {
     poll();
     for (let ms = 1; ms <= ROUND_MS; ms++) {
       wait(1);
@@ -93,7 +93,7 @@ function judging(preference: Preference, endpoints: string[]): Subject {
       }
     }
   };
-  const events: Record<string, (step: Step) => unknown> = {
+  const events: Record<string, (step: DecisionStep) => unknown> = {
     poll: () => poll(),
     'regular-poll'({ probes = false }) {
       poll(true);
@@ -143,7 +143,7 @@ function polling(policy: (typeof balancers)[number], env: PolicyEnv): Subject {
       waiting.set(endpoint, done as (outcome: unknown) => void);
     },
   });
-  const tell = ({ event, member, leader, term }: Step): boolean => {
+  const tell = ({ event, member, leader, term }: DecisionStep): boolean => {
     if (event === 'poll') nextPoll();
     const questionsBefore = questions;
     const respond = waiting.get(member);

@@ -280,8 +280,8 @@ class Kubelet {
       client,
       release,
       untilTickUs,
-      onStepBegan: () => records.kubelets.stepBegan(this.nodeKey),
-      onStepEnded: (hasSucceeded) => records.kubelets.stepEnded(this.nodeKey, hasSucceeded),
+      onSyncBegan: () => records.kubelets.syncBegan(this.nodeKey),
+      onSyncEnded: (hasSucceeded) => records.kubelets.syncEnded(this.nodeKey, hasSucceeded),
     });
     const events = new EventRecorder(this.newClient('kubelet'));
     return {

@@ -14,9 +14,9 @@ function isSaturated(...periods: readonly Period[]): boolean {
   const record = new KubeletRecord({ simulator, report } as unknown as WorkloadEnv);
   record.begin();
   for (const [what, seconds] of periods) {
-    if (what !== 'idles') record.stepBegan('node');
+    if (what !== 'idles') record.syncBegan('node');
     simulator.nowUs += 1e6 * seconds;
-    if (what === 'succeeds' || what === 'fails') record.stepEnded('node', what === 'succeeds');
+    if (what === 'succeeds' || what === 'fails') record.syncEnded('node', what === 'succeeds');
   }
   record.report();
   return count === 1;

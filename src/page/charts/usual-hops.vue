@@ -8,7 +8,7 @@ import { millisecondsText } from '../../words/duration.js';
 import { memberColor } from '../member-color.js';
 import { session } from '../session.js';
 import { leaderships } from './leadership.js';
-import { usualWays } from './usual-steps.js';
+import { usualWays } from './usual-hops.js';
 
 const run = computed(() => session.run.value!);
 const usual = computed(() => usualWays(run.value));
@@ -30,13 +30,13 @@ const colors = computed(() => {
   <section v-if="usual">
     <h2>
       Why most take {{ times }}
-      <small>one step = {{ millisecondsText(usual.stepMs) }} {{ usual.isRoundTrip ? 'RTT' : 'one way' }}</small>
+      <small>one step = {{ millisecondsText(usual.hopMs) }} {{ usual.isRoundTrip ? 'RTT' : 'one way' }}</small>
     </h2>
     <dl>
-      <template v-for="{ asked, steps, ms } in usual.ways" :key="asked">
+      <template v-for="{ asked, hops, ms } in usual.ways" :key="asked">
         <dt>via {{ asked }}</dt>
         <dd>
-          <span v-for="step in steps" :key="step" :style="{ '--color': colors[asked] }">{{ step }}</span>
+          <span v-for="hop in hops" :key="hop" :style="{ '--color': colors[asked] }">{{ hop }}</span>
           <b>{{ millisecondsText(ms) }}</b>
         </dd>
       </template>

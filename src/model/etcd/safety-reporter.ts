@@ -1,29 +1,29 @@
 import type { MemoryStorage } from '../raft/memory-storage.js';
 import type { RawNode } from '../raft/raw-node.js';
 import { type ConfState, type Entry, type MemberId, NONE } from '../raft/types.js';
-import type { MemberStep } from './events.js';
+import type { SafetyChange } from './events.js';
 import type { Lessor } from './storage/index.js';
 import type { WalWrite } from './unsynced-writes.js';
 
-export interface StepReporterParts {
+export interface SafetyReporterParts {
   readonly raw: RawNode;
   readonly nameOf: (id: MemberId) => string;
-  readonly publish: (step: MemberStep) => void;
+  readonly publish: (change: SafetyChange) => void;
 }
 
 /**
- * Publishes a member's *steps*: the events that the safety invariants check, such as a stored vote or an applied entry.
+ * Publishes a member's *safety events*, which the safety invariants check, such as a stored vote or an applied entry.
  *
- * The process calls each method when the event that it names happens. A reporter exists only if the steps have a subscriber.
+ * The process calls each method when the event that it names happens. A reporter exists only if `steps` has a subscriber.
  */
-export class StepReporter {
-  readonly publish: (step: MemberStep) => void;
-  private readonly parts: StepReporterParts;
+export class SafetyReporter {
+  readonly publish: (change: SafetyChange) => void;
+  private readonly parts: SafetyReporterParts;
   /** The term and the commit index as last seen, to detect changes. */
   private term: number;
   private commitIndex: number;
 
-  constructor(parts: StepReporterParts) {
+  constructor(parts: SafetyReporterParts) {
     this.parts = parts;
     this.publish = parts.publish;
     this.term = parts.raw.term;
