@@ -1,6 +1,5 @@
 /*
- * Turns the axes of a sweep into typed columns for CSV and Parquet files. An *axis* is a scenario setting that the sweep varies,
- * and a *cell* has one value of each axis, as YAML text.
+ * Turns the axes of a sweep into typed columns for CSV and Parquet files. A cell's values are YAML text.
  *
  * Example: the axis `network.members.egress.delay` with the values `15ms` and `1s` becomes the column `delay_ms`, with 15 and
  * 1000.

@@ -1,7 +1,6 @@
 /*
- * Short labels for the axes of a sweep and for their values. An *axis* is a scenario setting that a sweep varies, named by its
- * path. Its values are YAML text, from `15ms` to whole maps and lists. A *leaf* is a scalar inside a value, with its keys:
- * `median 3ms`.
+ * Short labels for the axes of a sweep and for their values. An axis is named by its path, and its values are YAML text,
+ * from `15ms` to whole maps and lists. A *leaf* is a scalar inside a value, with its keys: `median 3ms`.
  *
  * There are three kinds of label: `axisLabels` only abbreviates faults and named maps, `valueNames` gives stable names for data
  * files, and `readableLabels` shortens those further for tables and figures.

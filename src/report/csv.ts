@@ -1,6 +1,5 @@
 /*
- * Writes tables as CSV: any table, the summary of a sweep, and the metrics and time series of a run. A *sweep* runs a scenario
- * for each *cell*, a combination of values of the varied settings (its *axes*).
+ * Writes tables as CSV: any table, the summary of a sweep, and the metrics and time series of a run.
  */
 import { stringify } from 'csv-stringify/sync';
 import type { Ratios, RunResult, SweepRow } from '../run/result.js';

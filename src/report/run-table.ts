@@ -1,7 +1,6 @@
 /*
- * The raw data of a sweep as a long-format table. A sweep varies some settings (its *axes*), and runs each combination (a *cell*)
- * several times, numbered by `replication`. `lower_bound` marks a value that the run could only bound from below, such as an
- * unfinished duration, and `not_injected` a run in which a planned fault did not happen.
+ * The raw data of a sweep as a long-format table. `lower_bound` marks a value that the run could only bound from below,
+ * such as an unfinished duration, and `not_injected` a run in which a planned fault did not happen.
  */
 
 import type { CellResult } from '../analysis/judging/cell.js';

@@ -1,6 +1,6 @@
 /*
  * Turns the text of a scenario file, with the settings of the command line, into a `ResolvedScenario` or a list of errors.
- * It also reads the *sweep*: the settings to vary (*axes*), and the combinations of their values (*cells*).
+ * It also reads the sweep's axes and cells.
  *
  * A scenario passes through three forms:
  * - The *document* is the YAML as plain data, with the line and column of every value (document.ts).

@@ -1,6 +1,6 @@
 /*
  * Warns if a *short name*, the end of a path such as `delay`, may not mean the setting that the user intends. Short names appear in
- * flags, in the *axes* of a sweep (the settings that it varies), and in *named cases* (axis values that set several settings).
+ * flags, in the axes of a sweep, and in *named cases* (axis values that set several settings).
  *
  * Example: a file's only delay is that of m3. `--vary delay=10ms,100ms` delays the other members, so it gets a warning with
  * `--vary network.hosts.m3.egress.delay=10ms,100ms` to paste.

@@ -2,9 +2,8 @@
  * Finds the axis or the value that an option such as `--baseline` means. `sweep`, `compare`, `merge`, the library and the playground
  * call it once the sweep's axes are known.
  *
- * An *axis* is a setting that a sweep varies, and a *cell* is one combination of the axes' values. The *baseline* is one value of one
- * axis, with which the other values of that axis are compared. Only an axis with at least two values counts as *varied*.
- * A *named case* is an axis value that has a name and changes any number of settings.
+ * The *baseline* is one value of one axis, with which the other values of that axis are compared. Only an axis with at
+ * least two values counts as *varied*. A *named case* is an axis value that has a name and changes any number of settings.
  *
  * Example: a sweep has `cluster.members=3,5` and two delays. `--baseline members=3` and `--baseline 3` both give
  * `{ axis: 'cluster.members', value: '3' }`. Each cell with five members is then compared with the cell that has three members and the same delay.

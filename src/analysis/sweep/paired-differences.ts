@@ -2,7 +2,6 @@
  * Compares the values of one axis of a finished sweep: each value with the baseline (`pairedDifferences`), and all values with each
  * other to find the lowest (`leastValues`). `compare` and the summary of `sweep` call it. paired-runs.ts does the statistics.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values.
  * Only cells that agree on all other axes are compared. Such cells, with one metric, form a *comparison group*.
  * Differences are *paired*: replication r has the same random numbers in every cell, so it is compared with replication r.
  *

@@ -1,6 +1,5 @@
 /*
- * Checks the size of a sweep before it runs. A sweep runs a scenario for each *cell*, one combination of the settings that it
- * varies, and repeats each cell for several *replications*. A *shard* is the part of the sweep that one process runs.
+ * Checks the size of a sweep before it runs.
  */
 
 import { InvalidScenario, type SweepConfig } from '../../scenario/index.js';

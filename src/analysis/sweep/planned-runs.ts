@@ -1,8 +1,7 @@
 /*
  * Lists the runs that a sweep consists of. sweep.ts makes them, and `merge` uses the same list to find the runs that are missing.
  *
- * A *cell* is one combination of the varied settings, and a *replication* is one run of it. Every run has an *index*, which is the same
- * on every machine: cell number * maximum replications + replication. A *shard* is the part of a sweep that one machine runs.
+ * Every run has an *index*, which is the same on every machine: cell number * maximum replications + replication.
  *
  * Example: with two cells and three replications, the indexes are 0 to 5. Shard 1/2 has 0, 2 and 4, and shard 2/2 has 1, 3 and 5.
  */

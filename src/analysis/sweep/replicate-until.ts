@@ -3,7 +3,6 @@
  * are done, until it asks for no more. The sweep's summary then calls `shortfalls`, to name the cells that are still too imprecise.
  *
  * Terms:
- * - A *cell* is one combination of the sweep's settings. A *replication* is one run of it, with random numbers of its own.
  * - A *precision* limits the *half-width* of a metric's 95 % confidence interval, which is the distance from the mean to either end.
  * - A *look* is one test of whether a cell has reached its precisions. A *shortfall* is a precision that it has not reached.
  *

@@ -1,6 +1,6 @@
 /*
  * Reduces the runs of a sweep to the rows of `sweep.csv` and `sweep.json`: the mean of each metric in each cell, with its confidence
- * interval and its quartiles. A *cell* is one combination of the settings that the sweep varies.
+ * interval and its quartiles.
  *
  * If the sweep has a *baseline*, such as `balancer=round-robin`, a row also has its ratio to the cell that differs only in that value. So
  * the cell (15 ms, pick leader) is compared with (15 ms, round robin).

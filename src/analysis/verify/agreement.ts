@@ -1,5 +1,5 @@
 /*
- * Decides whether *trials* (runs of a scenario on a real cluster) agree with *runs* (simulations of the same scenario).
+ * Decides whether trials agree with *runs* (simulations of the same scenario).
  *
  * A metric is accepted within its *band*: the range of the runs, widened around their mean by one *factor* for all metrics. The
  * runs themselves give the factor: each stands in for a trial and is judged against the others, and the factor is the smallest

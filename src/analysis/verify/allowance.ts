@@ -1,5 +1,5 @@
 /*
- * Makes a simulation comparable with a *trial*, which is a run of the same scenario on real etcd.
+ * Makes a simulation comparable with a trial of the same scenario.
  *
  * The *harness* (the test clients, and the user-space packet switch that emulates the network) adds latency to each real request,
  * and the machine may stall. Neither is an error of the model, so both are measured and applied to the simulation as an

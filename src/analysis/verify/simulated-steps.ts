@@ -1,6 +1,6 @@
 /*
- * Records what became of a plan's steps in a simulated run, in the form in which steps.ts compares them with real etcd. A *step* is an
- * operator's action among the scenario's faults, and an *attempt* is one injection of it.
+ * Records what became of a plan's steps in a simulated run, in the form in which steps.ts compares them with real etcd. An
+ * *attempt* is one injection of a step.
  */
 
 import type { FaultAttempt } from '../../model/faults/attempt.js';

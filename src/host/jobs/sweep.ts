@@ -1,8 +1,7 @@
 /*
  * Runs a sweep, for the commands `sweep` and `compare` and for the library.
  *
- * A sweep runs a scenario for every *cell*, which is one combination of the values of its axes, and repeats each cell for several
- * *replications*. In analysis/sweep/, plan.ts and planned-runs.ts list the runs, and replicate-until.ts adds more until a mean is precise enough.
+ * In analysis/sweep/, plan.ts and planned-runs.ts list the runs, and replicate-until.ts adds more until a mean is precise enough.
  * summaries.ts gives each cell's mean with its confidence interval. Runs with the same replication number form a pair, which
  * paired-runs.ts and ratio.ts use to compare cells.
  */

@@ -2,7 +2,7 @@
  * Collects the axes of a sweep as the user wrote them, in `sweep.axes` or with `--vary`. read-sweep.ts calls `writtenAxes`, and
  * values.ts then expands the ranges to values.
  *
- * An *axis* is a setting that the sweep varies. Its *source* is the form in which its values are given:
+ * An axis's *source* is the form in which its values are given:
  *
  *     [0ms, 15ms]                          a list
  *     0ms..60ms,step=15ms                  a range, as text

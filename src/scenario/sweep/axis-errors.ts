@@ -1,9 +1,8 @@
 /*
  * Validates a sweep, and attributes each problem to the value that caused it.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* has one value of each axis. A value may be a *named case*, which
- * sets several settings. `data` is the base scenario as plain data, before a cell is applied. A *place* is a line of the file,
- * or a flag.
+ * A value of an axis may be a *named case*, which sets several settings. `data` is the base scenario as plain data, before
+ * a cell is applied. A *place* is a line of the file, or a flag.
  */
 
 import { shellWord } from '../../words/shell.js';

@@ -1,5 +1,5 @@
 /*
- * Orders and checks the *axes* of a sweep (the settings that it varies) that concern the client balancer and its options.
+ * Orders and checks the axes of a sweep that concern the client balancer and its options.
  *
  * Example: `--vary poll-interval=1s,5s --vary balancer=round-robin,pick-leader` is applied with the balancer first.
  */

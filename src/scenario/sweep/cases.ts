@@ -1,5 +1,5 @@
 /*
- * An *axis* is what a sweep varies. Its values may be *named cases*, each of which sets any number of settings:
+ * The values of an axis may be *named cases*, each of which sets any number of settings:
  *
  *     sweep:
  *       axes:

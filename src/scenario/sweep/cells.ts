@@ -1,8 +1,8 @@
 /*
  * Combines the values of a sweep's axes into cells. read-sweep.ts uses it to check the cells, and analysis/sweep/planned-runs.ts to run them.
  *
- * An *axis* is a setting that the sweep varies, and a *cell* has one value of each axis. Axes with listed values combine freely.
- * *Sampled* axes do not: their values are drawn together, and sample i consists of the i-th value of each sampled axis.
+ * Axes with listed values combine freely. *Sampled* axes do not: their values are drawn together, and sample i consists of
+ * the i-th value of each sampled axis.
  *
  * Example: the listed axis `members: [3, 5]`, and 50 samples of `delay` and `loss`, give 2 x 50 cells, not 2 x 50 x 50.
  */

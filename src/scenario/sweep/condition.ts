@@ -1,9 +1,9 @@
 /*
  * Parses and evaluates the conditions of `--where` and `sweep.where`, such as `members == 3 or 2 * delay < 30ms`.
  *
- * A sweep varies settings (*axes*), and a condition selects which combinations of their values (*cells*) run. An operand is a
- * setting's path or a literal, optionally times a number. A literal is parsed with the type of the setting on the other side. An
- * axis of *named cases*, whose values stand for several settings each, is compared by name: `design != today`.
+ * A condition selects which cells of a sweep run. An operand is a setting's path or a literal, optionally times a number. A
+ * literal is parsed with the type of the setting on the other side. An axis of *named cases*, whose values stand for
+ * several settings each, is compared by name: `design != today`.
  */
 
 import { nearest, type OptionType, readValue } from '../../engine/index.js';

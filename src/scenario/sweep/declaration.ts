@@ -1,5 +1,5 @@
 /*
- * Declares the keys of a scenario's `sweep` section. An *axis* is a setting to vary, and a *cell* has one value of each axis.
+ * Declares the keys of a scenario's `sweep` section.
  *
  * `declareKey(type)(help, details)` declares one key. `derived(type, check)` checks a value after parsing. `optional` says in
  * words what applies if a key is omitted. The type `names` is a map whose keys the user chooses.

@@ -1,5 +1,5 @@
 /*
- * If the path of an *axis* (a setting that a sweep varies) is wrong, guesses the intended path from the values, for a hint.
+ * If the path of a sweep's axis is wrong, guesses the intended path from the values, for a hint.
  *
  * Example: `crash,pause` are values of `faults[0].action`, and `linearizable,serializable` are `lget,sget` of `workload.operations`.
  */

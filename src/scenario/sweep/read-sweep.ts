@@ -3,8 +3,7 @@
  * through the steps, and checks that every cell is a valid scenario. parse.ts calls `readSweep`. Nothing is simulated here.
  *
  * Terms:
- * - An *axis* is a setting that the sweep varies. Its values are listed, or *sampled*: drawn at random from a range.
- * - A *cell* is one combination of the axes' values.
+ * - The values of an axis are listed, or *sampled*: drawn at random from a range.
  * - A *group* is a set of alternatives that combines freely with the other groups: the values of one listed axis, or the samples of
  *   all sampled axes together (cells.ts).
  * - A *condition*, from `sweep.where` or `--where`, leaves out the cells that do not meet it.

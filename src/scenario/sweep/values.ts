@@ -1,6 +1,6 @@
 /*
- * Gives each *axis* of a sweep (a setting that it varies) its values. They are *listed*, by the user or by a range with a step,
- * or *sampled* at random. `data` is the scenario as plain data, and a *place* is the line or flag at which an error is reported.
+ * Gives each axis of a sweep its values. They are *listed*, by the user or by a range with a step, or *sampled* at random.
+ * `data` is the scenario as plain data, and a *place* is the line or flag at which an error is reported.
  */
 
 import { type OptionType, Streams } from '../../engine/index.js';

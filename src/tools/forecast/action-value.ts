@@ -1,8 +1,7 @@
 /*
  * `etcdsim forecast value`: measures what clients gain from a balancer that detects a degraded leader and moves the leadership.
  *
- * A *sweep* runs a scenario for every combination of some settings' values, its *axes*. One axis lists the balancer *policies*,
- * and the *baseline* is the policy that the others are compared with.
+ * One axis of the sweep lists the balancer *policies*, and the *baseline* is the policy that the others are compared with.
  */
 
 import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';

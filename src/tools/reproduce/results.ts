@@ -1,10 +1,9 @@
 /*
  * Stores the simulated results of `etcdsim reproduce`, and derives the statistics that are compared with real measurements.
  *
- * A `Runs` object declares the runs of one scenario, and is the key to their results. Its *axes* are the settings that it
- * varies, and a *cell* gives them values. Example: `average(RUNS, 'throughput')(results, { 'workload.clients': '8' })` is the
- * mean throughput of the runs with 8 clients, with its confidence interval. An `Interval` has its point estimate in `mean`,
- * even a median.
+ * A `Runs` object declares the runs of one scenario, and is the key to their results. Example:
+ * `average(RUNS, 'throughput')(results, { 'workload.clients': '8' })` is the mean throughput of the runs with 8 clients,
+ * with its confidence interval. An `Interval` has its point estimate in `mean`, even a median.
  */
 
 import type { CellResult } from '../../analysis/judging/cell.js';

@@ -2,9 +2,8 @@
  * The declaration of a *suite*: values measured on real clusters, and the simulations that should reproduce them. `etcdsim
  * reproduce` prints a table with one *row* per measured value.
  *
- * `Runs` declares the simulations of one scenario. Its *axes* are the settings that it varies, and a `Cell` gives them values,
- * such as `{ 'workload.clients': '8' }`. A *sweep* runs all cells. *Pick leader* is a balancer that sends all requests to the
- * leader.
+ * `Runs` declares the simulations of one scenario. A `Cell` gives values to its axes, such as
+ * `{ 'workload.clients': '8' }`. *Pick leader* is a balancer that sends all requests to the leader.
  */
 
 import type { BarFigureSpec, FigureSpec, ReproduceRow, Role } from '../../run/result.js';

@@ -1,5 +1,5 @@
 /*
- * Compares *trials* (runs of a scenario on real servers) with simulated runs, and decides whether `etcdsim verify` passes.
+ * Compares trials with simulated runs, and decides whether `etcdsim verify` passes.
  *
  * A trial on an overloaded machine is *inconclusive*, and does not *count* unless all trials are. The *harness* is the clients
  * and the emulated network around the real servers. analysis/verify/agreement.ts has the statistical rule that accepts or rejects a

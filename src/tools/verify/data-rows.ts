@@ -1,8 +1,6 @@
 /*
  * The rows that `etcdsim verify` gives in JSON and CSV. Beside the metrics, they hold whatever else can make the command fail, in the
  * same fields, so that a script finds the reason for exit code 1 among them.
- *
- * A *step* is an operator's action among the scenario's faults, and a *trial* is a run on real servers.
  */
 
 import { sum } from 'd3-array';

@@ -1,6 +1,6 @@
 /*
- * The files that `etcdsim verify --out` writes: the comparison of the simulation with real etcd, and one folder per *trial* (a
- * run on real servers). A trial's *history* is every request with its response, as the linearizability checker reads it.
+ * The files that `etcdsim verify --out` writes: the comparison of the simulation with real etcd, and one folder per trial.
+ * A trial's *history* is every request with its response, as the linearizability checker reads it.
  */
 
 import type { RecordedOperation } from '../../checking/history/index.js';

@@ -1,6 +1,6 @@
 /*
- * Inspects this machine before `etcdsim verify` runs a *trial* (a scenario on real servers): finds the programs and their
- * versions, tests for network namespaces, and measures fsync.
+ * Inspects this machine before `etcdsim verify` runs a trial: finds the programs and their versions, tests for network
+ * namespaces, and measures fsync.
  *
  * Two Go programs of this project are optional: the *driver* sends requests through clientv3, and *leader-proxy* balances between
  * kube-apiserver and etcd.

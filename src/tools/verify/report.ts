@@ -1,5 +1,5 @@
 /*
- * The HTML report of `etcdsim verify`, which compares *trials* (runs on real servers) with simulated runs.
+ * The HTML report of `etcdsim verify`, which compares trials with simulated runs.
  *
  * Charts divide the time into intervals, and show statistics of the requests that ended in each. `counted` are the trials
  * that the comparison uses, and *milestones* are the stages of a control plane's start.

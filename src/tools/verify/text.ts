@@ -1,5 +1,5 @@
 /*
- * The words and the table of `etcdsim verify`, which compares *trials* (runs on real servers) with simulated runs.
+ * The words and the table of `etcdsim verify`, which compares trials with simulated runs.
  *
  * A *row* compares one metric. Its status is `miss` if the measured value is outside the accepted interval, and `inconclusive` if
  * the machine was overloaded. `ciLow` and `ciHigh` are the ends of the simulated range. `counted` are the trials that the rows

@@ -1,6 +1,5 @@
 /*
- * Compares the simulated client with Go's clientv3 under faults. A *situation* is a named scenario with a fault, and a *trial*
- * is one run of it on real etcd.
+ * Compares the simulated client with Go's clientv3 under faults. A *situation* is a named scenario with a fault.
  *
  * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.

@@ -1,6 +1,6 @@
 /*
- * Compares the simulation with *trials* of slow and failing disks: runs of a scenario on real etcd, recorded as `etcdsim verify` makes
- * them. `verifiedRows` turns each recorded metric into one comparison.
+ * Compares the simulation with trials of slow and failing disks, recorded as `etcdsim verify` makes them. `verifiedRows`
+ * turns each recorded metric into one comparison.
  */
 
 import type { Suite } from '../suite.js';

@@ -1,7 +1,7 @@
 /*
- * Compares the simulation with *trials*: runs of a real Kubernetes control plane while etcd has a fault. The groups are single
- * faults, a follower that rejoins, a lost quorum, a storm of watch retries, and leases lost to a *silent* (partitioned)
- * follower. The leases are the leader-election leases of the controller manager (`kcm`) and the scheduler.
+ * Compares the simulation with trials of a Kubernetes control plane while etcd has a fault. The groups are single faults, a
+ * follower that rejoins, a lost quorum, a storm of watch retries, and leases lost to a *silent* (partitioned) follower. The
+ * leases are the leader-election leases of the controller manager (`kcm`) and the scheduler.
  *
  * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.

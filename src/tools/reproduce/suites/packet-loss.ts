@@ -1,5 +1,5 @@
 /*
- * Compares the simulation with *trials* under packet loss: runs of a scenario on real etcd, recorded by `etcdsim verify`.
+ * Compares the simulation with trials under packet loss, recorded by `etcdsim verify`.
  * `verifiedRows` turns each recorded metric into one comparison.
  */
 

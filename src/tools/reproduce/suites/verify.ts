@@ -1,5 +1,5 @@
 /*
- * Compares the simulation with stored *trials*: single runs of a scenario on real etcd, recorded by `etcdsim verify`.
+ * Compares the simulation with stored trials, recorded by `etcdsim verify`.
  *
  * Each trial's scenario is simulated many times, and the spread of these runs decides which measured values are accepted. Each
  * metric becomes one *row*, a `Measurement` in `figures`. The *allowance* accounts for delays and stalls that the test machine

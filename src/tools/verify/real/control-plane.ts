@@ -1,5 +1,5 @@
 /*
- * Starts and kills the processes of a real Kubernetes control plane on this host, for a *trial* (a run on real servers).
+ * Starts and kills the processes of a real Kubernetes control plane on this host, for a trial.
  *
  * A *machine* stands for one control plane node of the scenario, and is given by its index. *leader-proxy* is this project's
  * optional proxy between an API server and etcd, which picks the member for each request.

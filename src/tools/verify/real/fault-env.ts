@@ -1,6 +1,6 @@
 /*
- * What the real implementation of a fault gets and returns during a *trial* (a run on real servers). Each real fault has the name
- * and the options of its simulated counterpart.
+ * What the real implementation of a fault gets and returns during a trial. Each real fault has the name and the options of
+ * its simulated counterpart.
  *
  * A *condition*, such as a crash, lasts until something ends it. An *operation*, such as a defragmentation, is a request by an
  * operator, which etcd may refuse. A *cut* blocks traffic from one host to another.

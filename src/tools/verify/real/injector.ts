@@ -1,6 +1,6 @@
 /*
  * Injects a scenario's faults into real servers when they are due, ends them, and records what became of each injection (an
- * *attempt*). It is the counterpart of model/faults/schedule.ts for a *trial*, which is a run on real servers.
+ * *attempt*). It is a trial's counterpart of model/faults/schedule.ts.
  *
  * A *remedy* is a restart or a replacement that ends a member's earlier faults.
  */

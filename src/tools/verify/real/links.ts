@@ -1,5 +1,5 @@
 /*
- * The emulated network of a *trial* (a run on real servers): its interface, and the model that delays and drops its packets.
+ * The emulated network of a trial: its interface, and the model that delays and drops its packets.
  *
  * `RealNetwork` has two implementations: network namespaces with a user-space *packet switch* (namespaces.ts), and TCP *relays*
  * on loopback (relays.ts). The *harness* is the process that runs the trial. A *program* is a client of etcd, such as an API

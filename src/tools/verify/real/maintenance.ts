@@ -1,6 +1,6 @@
 /*
- * What an operator does to the databases of real etcd members during a *trial* (a run on real servers): compactions, defragmentations,
- * deletions, alarms and backups. The real operator takes the same steps as the simulated one in model/faults/.
+ * What an operator does to the databases of real etcd members during a trial: compactions, defragmentations, deletions,
+ * alarms and backups. The real operator takes the same steps as the simulated one in model/faults/.
  *
  * As in the simulation, only a backup travels over the scenario's network. The other requests reach their member directly.
  */

@@ -1,6 +1,6 @@
 /*
- * An operator's membership changes on real etcd, during a *trial* (a run on real servers). The real operator takes the same steps as
- * the simulated one in model/faults/, with the same waits and retries.
+ * An operator's membership changes on real etcd, during a trial. The real operator takes the same steps as the simulated
+ * one in model/faults/, with the same waits and retries.
  *
  * A member's *standing* is its place in the member list: voter, learner or outside. A change is *undecided* if its request has ended
  * without an answer from the cluster, for example with a timeout. Only the leader's member list then shows whether it took effect.

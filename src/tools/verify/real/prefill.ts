@@ -1,5 +1,5 @@
 /*
- * Writes a scenario's initial database (its *prefill*) into a real etcd cluster, before a *trial* (a run on real servers).
+ * Writes a scenario's initial database (its *prefill*) into a real etcd cluster, before a trial.
  *
  * A prefill has a size, a number of live `keys` in *groups* with one prefix and value size each, a number of outdated versions
  * (`history`), and a share of free pages.

@@ -1,5 +1,5 @@
 /*
- * Starts, logs and kills the child processes of a *trial*: a run of a scenario on real etcd and Kubernetes servers.
+ * Starts, logs and kills the child processes of a trial.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 /*
- * The entry point of the child process that runs one *trial*: a scenario on real servers, with their data in the folder that is
- * its argument. When its parent disconnects, for whatever reason, it kills the servers and deletes their data.
+ * The entry point of the child process that runs one trial, with the servers' data in the folder that is its argument. When
+ * its parent disconnects, for whatever reason, it kills the servers and deletes their data.
  */
 
 import { type CommandLine, Processes } from './processes.js';

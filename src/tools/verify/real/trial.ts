@@ -1,5 +1,5 @@
 /*
- * Runs one *trial*: a scenario on real etcd (and Kubernetes) processes on this machine, for comparison with the simulation.
+ * Runs one trial on real etcd (and Kubernetes) processes on this machine, for comparison with the simulation.
  */
 
 import type { StepAttempt } from '../../../analysis/verify/observed.js';

@@ -1,5 +1,5 @@
 /*
- * The interface of a workload in a *trial* (a run of a scenario on real servers), and what the workload records.
+ * The interface of a workload in a trial, and what the workload records.
  */
 
 import type { Reported } from '../../../analysis/verify/observed.js';
