@@ -1,12 +1,12 @@
 /*
  * Downsamples the recording of a long run, so that it fits into a report.
  *
- * A recording stores requests, messages and disk writes as tables of numeric columns, and each member's state as `Steps` (a
+ * A recording stores requests, messages and disk writes as tables of numeric columns, and each member's state as `ChangeSeries` (a
  * step function of time). Its `moments` are notable events, such as elections and faults.
  */
 
 import { slowestRequest } from '../../run/recording/counted.js';
-import type { MemberStates, Recording, ChangeSeries as Steps } from '../../run/recording/recording.js';
+import type { ChangeSeries, MemberStates, Recording } from '../../run/recording/recording.js';
 import type { Columns } from '../../run/recording/table.js';
 
 /** With a factor of 1, messages are kept for this long before and after each moment. */
@@ -35,7 +35,7 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
     ...recording,
     isThinned: true,
     states: states.map((state): MemberStates => {
-      const downsampled = DOWNSAMPLED_FIELDS.map((field) => [field, thinnedSteps(state[field], stepUs)] as const);
+      const downsampled = DOWNSAMPLED_FIELDS.map((field) => [field, thinnedSeries(state[field], stepUs)] as const);
       return { ...state, ...Object.fromEntries(downsampled), timerEnd: timerDuring(state.timerEnd, isEventful) };
     }),
     requests: {
@@ -76,19 +76,19 @@ function inSpans(spans: readonly Span[]): (atUs: number) => boolean {
   return (atUs) => joined.some(([fromUs, toUs]) => fromUs <= atUs && atUs <= toUs);
 }
 
-/** Drops the steps that follow the previous kept step by less than `minGapUs`. The final step is always kept. */
-function thinnedSteps(steps: Steps, minGapUs: number): Steps {
+/** Drops the changes that follow the previous kept change by less than `minGapUs`. The final change is always kept. */
+function thinnedSeries(series: ChangeSeries, minGapUs: number): ChangeSeries {
   let lastUs = Number.NEGATIVE_INFINITY;
-  return filterRows(steps, (row) => {
-    const atUs = steps.atUs[row]!;
-    if (atUs - lastUs < minGapUs && row < steps.atUs.length - 1) return false;
+  return filterRows(series, (row) => {
+    const atUs = series.atUs[row]!;
+    if (atUs - lastUs < minGapUs && row < series.atUs.length - 1) return false;
     lastUs = atUs;
     return true;
   });
 }
 
 /** Election deadlines within the eventful spans. Elsewhere they are 0 (no timer), since a stale one would seem to expire. */
-function timerDuring({ atUs, values }: Steps, isEventful: (atUs: number) => boolean): Steps {
+function timerDuring({ atUs, values }: ChangeSeries, isEventful: (atUs: number) => boolean): ChangeSeries {
   const kept = values.map((value, row) => (isEventful(atUs[row]!) ? value : 0));
   return filterRows({ atUs, values: kept }, (row) => kept[row] !== kept[row - 1]);
 }
