@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../../src/run/index.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 
-function noWritesSec(fault: string, further = ''): number {
+function noWritesSec(fault: string, further = '', cluster = 'leader: m1'): number {
   const parsed = parseScenario(
     `name: rare
-cluster: { leader: m1, raft: { election-timeout: 5s } }
+cluster: { ${cluster}, raft: { election-timeout: 5s } }
 workload: { kind: mixed, streams: { w: { operation: put, rate: 0.1/s, to: m1 }, r: { operation: get, rate: 50/s, to: m2 } } }
 faults: [{ action: pause, for: 4s, ${fault} }, ${further}]
 stop: { after: 60s }`,
@@ -29,4 +29,27 @@ test("a hang of the readers' member does not count", () => {
 
 test("nor does it after a short hang of the writers' member", () => {
   expect(noWritesSec('at: 27s, target: m2', '{ at: 26s, action: pause, target: m1, for: 100ms }')).toBe(0);
+});
+
+test("nor does it around a short hang of the writers' member", () => {
+  expect(noWritesSec('at: 27s, target: m2', '{ at: 28s, action: pause, target: m1, for: 100ms }')).toBe(0);
+});
+
+test('nor does it beside a leadership transfer', () => {
+  expect(noWritesSec('at: 27s, target: m2', '{ at: 28s, action: move-leader, target: m3 }')).toBe(0);
+});
+
+test("beside a longer hang of the writers' member, only that hang counts", () => {
+  expect(noWritesSec('at: 27s, target: m2', '{ at: 28s, action: pause, target: m1, for: 1s }')).toBeCloseTo(1, 1);
+});
+
+test("a lost quorum counts, although it has no election and spares the writers' member", () => {
+  expect(noWritesSec('at: 27s, target: m2', '{ at: 28s, action: pause, target: m3, for: 2s }')).toBeCloseTo(2, 1);
+});
+
+test('a leader that was replaced long ago makes no later read count', () => {
+  const crash = '{ at: 3s, action: crash, target: m3 }';
+  const alone = noWritesSec('at: 99s, target: m2', crash, 'members: 5, leader: m3');
+  expect(alone).toBeGreaterThan(4);
+  expect(noWritesSec('at: 27s, target: m2', crash, 'members: 5, leader: m3')).toBe(alone);
 });
