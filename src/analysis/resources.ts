@@ -276,6 +276,8 @@ const network: Resource = {
     // Divide every duration by ten. Named presets cannot be scaled, so they are replaced by fast ones.
     const delays = valuesIn(document['network'], ['network']).flatMap(([path, value]) => {
       if (path.includes('of') || path.includes('loss')) return [];
+      // Jitter between zones may not exceed half of their RTT, which may be about to become that of a fast preset.
+      if (path[1] === 'zones' && path[2] === 'jitter') return [[formatPath(path), '0ms']];
       const duration = readDuration(value);
       if (duration.ok && duration.value > 0) return [[formatPath(path), exactDuration(Math.ceil(duration.value / 10))]];
       if (path.at(-1) === 'profile') return [[formatPath(path), 'campus-lan']];
