@@ -118,3 +118,15 @@ test('late watch events come before slow requests, as in the classes of harm', (
   });
   expect(text).toMatch(/watch events came over 1 s late.* requests took over/);
 });
+
+test('a crash that destroys a backup is not called harmless', () => {
+  const set = {
+    'cluster.prefill': '{ size: 50MB, keys: 5000 }',
+    'network.members.line-rate': '100Mbit',
+    'client.endpoints': '[m1]',
+    faults: '[{ at: 1s, action: save-snapshot, target: m2 }, { at: 2s, action: crash, target: m2, for: 2s }]',
+    'stop.after': '12s',
+  };
+  const { cause } = explainRun(parseScenario(PUTS, { set }), { cache: false }).verdict;
+  expect(cause).toContain("m2's crash (2 to 4 s) shows no harm in the experiments, but an admin operation failed");
+});
