@@ -53,6 +53,7 @@ const REPAIRS: readonly (readonly [where: RegExp, repair: Repair])[] = [
   [/^faults\[\d+\]\.target\b/, (text, path) => withWritten(text, path.slice(0, 3), 'follower')],
   [/^faults\[\d+\]$/, allowQuorumLoss],
   [/^faults\[\d+\]\./, remove],
+  [/^network\.zones\.(jitter|loss)\b/, (text, path) => withoutValue(text, path.slice(0, 3))],
   [/\.loss$/, allowQuorumLoss],
   [/^cluster\.leader$/, remove],
   [/^cluster\.apiservers$/, (text, path) => withWritten(text, path, 1)],

@@ -5,7 +5,9 @@
  * short sentences that follow it. A `removal` is a button that resets a setting.
  */
 
+import { max } from 'd3-array';
 import { meanUs } from '../../engine/index.js';
+import { durationText } from '../../words/duration.js';
 import { removal } from './control.js';
 import { type DescribedScenario, type Details, writtenAt } from './described.js';
 import type { Edit } from './edit.js';
@@ -13,7 +15,7 @@ import { countControl, durationControl, spreadText } from './number-control.js';
 
 /** What is unusual about the network, in short sentences. */
 export function networkDetails(described: DescribedScenario): Details {
-  return [loss, singleHosts, links, latency].flatMap((detail) => detail(described));
+  return [loss, betweenZones, singleHosts, links, latency].flatMap((detail) => detail(described));
 }
 
 function loss(described: DescribedScenario): Details {
@@ -34,6 +36,22 @@ function loss(described: DescribedScenario): Details {
     edit: (percent) => [{ path: id, value: `${percent}%` }],
   });
   return [[control, ' of the packets from the members are lost', removal(id, [{ path: id }])]];
+}
+
+/** Jitter and loss between zones, each of which is one value or a matrix. */
+function betweenZones(described: DescribedScenario): Details {
+  const links = Object.values(described.settings.network.config.zoneLinks ?? {}).flatMap((row) => Object.values(row));
+  const jitterUs = max(links, (link) => link.jitterUs) ?? 0;
+  const lossRatio = max(links, (link) => link.lossRatio) ?? 0;
+  const amounts = {
+    jitter: jitterUs > 0 && `${durationText(jitterUs)} jitter`,
+    loss: lossRatio > 0 && `${Number((lossRatio * 100).toPrecision(6))}\u00a0% packet loss`,
+  };
+  return Object.entries(amounts).flatMap(([key, amount]) => {
+    const id = `network.zones.${key}`;
+    const upTo = typeof writtenAt(described, id) === 'object' ? 'up to ' : '';
+    return amount ? [[`the links between zones have ${upTo}${amount}`, removal(id, [{ path: id }])]] : [];
+  });
 }
 
 /** Hosts with a delay of their own. */

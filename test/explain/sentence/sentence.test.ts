@@ -167,3 +167,18 @@ describe("a scenario's sentence", () => {
     expect(control.input).toMatchObject({ kind: 'number', value: 5, min: 0.05, unit: 's' });
   });
 });
+
+describe('jitter and loss between zones', () => {
+  const zones = (settings: string) => `${BASE}network: { zones: { spread: [a, b, c], rtt: 10ms, ${settings} } }\n`;
+
+  test('are part of the sentence', () => {
+    expect(say(zones('jitter: 2ms, loss: { a: { b: 0.5% } }'))).toContain(
+      'The links between zones have 2 ms jitter. The links between zones have up to 0.5 % packet loss.',
+    );
+  });
+
+  test('jitter is dropped if an edit makes the RTT too short for it', () => {
+    const edited = applyEdits(zones('jitter: 2ms'), [{ path: 'network.zones.rtt', value: '3ms' }]);
+    expect(say(edited)).not.toContain('jitter');
+  });
+});
