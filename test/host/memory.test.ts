@@ -61,3 +61,14 @@ test('the memory check ignores garbage, so a run succeeds even if the caller hol
   );
   expect([status, stdout], stderr).toEqual([0, '0 50\n']);
 });
+
+test('check --history prints advice and exits with 2 if the history fills the heap', () => {
+  const history = join(emptyFolder(), 'history.log');
+  const write = (i: number) =>
+    ['invoke', 'ok'].map((type) => `INFO  jepsen.util - 0\t:${type}\t:write\t${i}\n`).join('');
+  writeFileSync(history, Array.from({ length: 400_000 }, (_, i) => write(i)).join(''));
+  const { status, stdout, stderr } = withSmallHeap(MAIN, 'check', '--history', history);
+  expect([status, stdout], stderr).toEqual([2, '']);
+  expect(stderr).toMatch(/history\.log:\s+out\s+of\s+memory/);
+  expect(stderr.match(/^hint: .*/gm)).toEqual(['hint: allow a larger heap: NODE_OPTIONS=--max-old-space-size=160']);
+});

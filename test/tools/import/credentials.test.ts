@@ -9,6 +9,11 @@ import { importing } from './imported.js';
 test.each([
   ['invalid auth token: MadeUpTokenOne.12', 'invalid auth token: ***'],
   [
+    'has previously registered with discovery service token (https://discovery.example.org/5f3c9a1e7b2d4c6f).',
+    'has previously registered with discovery service token (https://discovery.example.org/***).',
+  ],
+  ['discovery failed: http://192.0.2.1:2379/v2/keys/6c007a14-875d', 'discovery failed: http://192.0.2.1:2379/***'],
+  [
     'authenticate:<name:root simple_token:MadeUp>" with result',
     'authenticate:<name:root simple_token:***>" with result',
   ],
