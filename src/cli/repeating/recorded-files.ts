@@ -54,13 +54,22 @@ function changed(manifest: string, name: string): UsageError {
 }
 
 /** The path by which a scenario in the manifest's folder names a recording or classifier. @throws UsageError if it is missing or changed */
-export function dataFileBeside(manifest: string, file: RecordedFile): string {
+function dataFileBeside(manifest: string, file: RecordedFile): string {
   const place = beside(manifest, file.path);
   const path = join(dirname(manifest), place);
   if (fingerprint(file.holds === 'recording' ? traceText(path) : modelText(path)) !== file.fingerprint)
     throw changed(manifest, path);
   // Only a recording's path starts from the scenario's folder.
   return file.holds === 'recording' || resolve(path) === resolve(place) ? place : path;
+}
+
+/** Returns a function that gives recordings and classifiers their new paths in a scenario or an option. It replaces only whole paths. */
+export function relocation(manifest: string, files: readonly RecordedFile[]): (text: string) => string {
+  if (files.length === 0) return (text) => text;
+  const places = new Map(files.map((file) => [file.path, dataFileBeside(manifest, file)]));
+  const longestFirst = [...places.keys()].sort((a, b) => b.length - a.length).map(RegExp.escape);
+  const wholePath = new RegExp(`(?<=^|[\\s"'=,[{])(?:${longestFirst.join('|')})(?=$|[\\s"',\\]}])`, 'g');
+  return (text) => text.replace(wholePath, (path) => places.get(path)!);
 }
 
 /** What a manifest knows about its plug-ins. Before 2.1, only a sweep had hashes, and none of a plug-in's imports. */

@@ -16,7 +16,7 @@ import { printStderr } from '../output/output.js';
 import { version } from '../package-info.js';
 import type { ScenarioSource } from '../scenario-file.js';
 import { commandShape } from './recorded-command.js';
-import { dataFileBeside, type PlugInHashes, plugInBeside } from './recorded-files.js';
+import { type PlugInHashes, plugInBeside, relocation } from './recorded-files.js';
 
 const entryShape = object({
   'format?': text,
@@ -67,11 +67,7 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
     throw new UsageError(`${path}: its settings have been edited`, 'use the original, and change a setting with --set');
   }
 
-  // A moved recording or classifier gets its new path.
-  const moves = (command?.files ?? []).map((file) => [file.path, dataFileBeside(path, file)] as const);
-  const relocated = (original: string): string =>
-    moves.reduce((all, [from, to]) => all.replaceAll(from, () => to), original);
-
+  const relocated = relocation(path, command?.files ?? []);
   const isExact = isRepeated && command !== undefined;
   const scenarios = isExact ? command.scenarios : entries.map((entry) => scenarioOf(entry, path));
   const takesAxes = isRepeated || (use.repeatedBy !== undefined && use.repeatedBy !== 'run');
