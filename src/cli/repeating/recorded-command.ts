@@ -60,19 +60,28 @@ export const typedOptionsOf = (command: object): readonly string[] => typedByCom
 /** `--metrics=put_*` gives `metrics`. */
 export const optionName = (typed: string): string => /^--([\w-]*)/.exec(typed)?.[1] ?? '';
 
-/** The recorded options together with the given ones. A given option replaces the recorded one, unless both can apply. */
-export function combinedOptions(recorded: readonly string[], given: readonly string[]): readonly string[] {
-  const replaced = new Set(given.flatMap(claimsOf));
-  const kept = recorded.filter((typed) => !claimsOf(typed).some((claim) => replaced.has(claim)));
+/**
+ * The recorded options together with the given ones. A given option replaces the recorded one, unless both can apply.
+ *
+ * @param fullPath completes the name of a setting, so that `members` replaces `cluster.members`
+ */
+export function combinedOptions(
+  recorded: readonly string[],
+  given: readonly string[],
+  fullPath = (name: string) => name,
+): readonly string[] {
+  const replaced = new Set(given.flatMap((typed) => claimsOf(typed, fullPath)));
+  const kept = recorded.filter((typed) => !claimsOf(typed, fullPath).some((claim) => replaced.has(claim)));
   const rankOf = (typed: string): number => SHAPING_OPTIONS.indexOf(optionName(typed));
   return [...kept, ...given].sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** What an option decides. Two options with a claim in common cannot both apply. */
-function claimsOf(typed: string): readonly string[] {
+function claimsOf(typed: string, fullPath: (name: string) => string): readonly string[] {
   const name = optionName(typed);
   const [, value = ''] = typed.split('=');
-  if (['set', 'vary'].includes(name)) return [`the setting ${value.trim()}`];
+  if (['set', 'vary'].includes(name)) return [`the setting ${fullPath(value.trim())}`];
+  if (['balancer', 'variant', 'seed'].includes(name)) return [`the setting ${fullPath(name)}`];
   if (['where', 'until', 'expect', 'fault', 'invariant', 'failure-rate'].includes(name)) return [typed];
   // An axis has only one place in a figure.
   if (['x', 'series', 'panels'].includes(name)) return [name, `the place of ${value}`];

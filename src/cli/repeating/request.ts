@@ -56,7 +56,9 @@ export async function requestOf<Options extends { readonly runPlugIns?: true }>(
     );
   }
 
-  const typed = combinedOptions(recorded, givenOptions);
+  const { withFullPaths } = await import('../../scenario/index.js');
+  const fullPath = (path: string): string => withFullPaths([{ path, value: '' }], sources[0]!.text)[0]!.path;
+  const typed = combinedOptions(recorded, givenOptions, recorded.length > 0 ? fullPath : undefined);
   const isRepeated = recorded.length + shard.length > 0;
   const options = isRepeated ? { ...valuesOf(shard, define()), ...given, ...valuesOf(typed, define()) } : given;
   return { sources, options, record: (valid) => recordOf(sources, valid, typed) };
