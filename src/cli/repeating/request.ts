@@ -9,7 +9,7 @@
 import { basename, isAbsolute } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { UsageError } from '../failure.js';
-import { readScenario, type ScenarioSource, type ValidScenario } from '../scenario-file.js';
+import { isManifest, readScenario, type ScenarioSource, type ValidScenario } from '../scenario-file.js';
 import { combinedOptions, type RecordedCommand, typedOptionsOf, valuesOf } from './recorded-command.js';
 
 export interface Request<Options> {
@@ -18,9 +18,6 @@ export interface Request<Options> {
   /** The `command` for the manifest of the results. @param valid the loaded scenario of each source */
   record(valid: readonly ValidScenario[]): Promise<RecordedCommand>;
 }
-
-/** Every manifest has this near its start, and no scenario has a key `version`. */
-const MANIFEST_START = /^\s*(?:\[\s*)?\{\s*(?:"format":\s*"[^"]*",\s*)?"version":/;
 
 /**
  * @param command the running command
@@ -38,7 +35,7 @@ export async function requestOf<Options extends { readonly runPlugIns?: true }>(
   let shard: readonly string[] = [];
   for (const name of names) {
     const source = readScenario(name);
-    if (!MANIFEST_START.test(source.text)) {
+    if (!isManifest(source)) {
       sources.push(source);
       continue;
     }
