@@ -15,7 +15,7 @@ import { isNewerFormat, settingsFingerprint } from '../output/manifest.js';
 import { printStderr } from '../output/output.js';
 import { version } from '../package-info.js';
 import type { ScenarioSource } from '../scenario-file.js';
-import { commandShape } from './recorded-command.js';
+import { commandShape, optionName, type RecordedFile } from './recorded-command.js';
 import { type PlugInHashes, plugInBeside, relocation } from './recorded-files.js';
 
 const entryShape = object({
@@ -26,7 +26,7 @@ const entryShape = object({
   'design?': text,
   'replication?': count,
   'replications?': count,
-  'axes?': list(object({ path: text, values: list(text) })),
+  'axes?': list(object({ path: text, values: list(text), 'cases?': fitting('an object', isObject) })),
   'where?': list(text),
   'until?': list(text),
   'shard?': text,
@@ -67,11 +67,14 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
     throw new UsageError(`${path}: its settings have been edited`, 'use the original, and change a setting with --set');
   }
 
-  const relocated = relocation(path, command?.files ?? []);
+  if (isRepeated && command === undefined)
+    printStderr(`note: ${path} does not record options such as --metrics, --expect and --drills; give them again`);
+
+  const relocated = relocation(path, command?.files ?? dataFilesOf(first));
   const isExact = isRepeated && command !== undefined;
-  const scenarios = isExact ? command.scenarios : entries.map((entry) => scenarioOf(entry, path));
-  const takesAxes = isRepeated || (use.repeatedBy !== undefined && use.repeatedBy !== 'run');
-  const options = isExact ? command.options : takesAxes ? derivedOptions(entries, use.repeatedBy!) : [];
+  const takesAxes = use.repeatedBy !== undefined && use.repeatedBy !== 'run';
+  const scenarios = isExact ? command.scenarios : entries.map((entry) => scenarioOf(entry, path, takesAxes));
+  const options = isExact ? command.options : isRepeated || takesAxes ? derivedOptions(entries, path, use) : [];
   const locatePlugIn = plugInLocator(path, first, use);
   return {
     sources: scenarios.map(({ name, text }) => ({
@@ -111,23 +114,52 @@ function writerOf({ format, replication }: Entry): string | undefined {
   return Object.entries(KINDS).find(([, kind]) => format.startsWith(`etcdsim-${kind}-`))?.[0];
 }
 
+/** The recordings and classifiers of a manifest from before 2.1. It lists them by their paths, among the names of its plug-ins. */
+function dataFilesOf({ files = {} }: Entry): readonly RecordedFile[] {
+  return Object.entries(files)
+    .filter(([path]) => /\.(?:jsonl?|gz)$/.test(path))
+    .map(([path, fingerprint]) => ({ path, fingerprint, holds: path.endsWith('.json') ? 'classifier' : 'recording' }));
+}
+
 /** An entry's settings as a scenario file. A design is one cell of a sweep, so it loses the sweep. */
-function scenarioOf({ scenario, seed, design }: Entry, path: string): { readonly name: string; readonly text: string } {
-  const settings = { ...scenario, ...(seed && { seed }), ...(design && { name: design, sweep: undefined }) };
+function scenarioOf({ scenario, seed, design }: Entry, path: string, takesAxes: boolean) {
+  // A design may be called `3 members`, which is not a valid name for a scenario.
+  const name = design
+    ?.replace(/^(?![a-z])/i, 'design-')
+    .replace(/[^\w.-]+/g, '-')
+    .slice(0, 63);
+  const settings: Record<string, unknown> = { ...scenario, ...(seed && { seed }), ...(name && { name }) };
+  // Without the axes of `--vary`, a sweep's samples may have nothing to be drawn from.
+  if (design || !(takesAxes || Object(scenario['sweep']).axes)) delete settings['sweep'];
   return { name: path, text: JSON.stringify(settings, undefined, 2) };
 }
 
-/** The options that the entries imply. */
-function derivedOptions(entries: readonly Entry[], command: string): readonly string[] {
+/** The options that the entries imply. @throws UsageError if the axes are unknown, and the user gives none */
+function derivedOptions(entries: readonly Entry[], manifest: string, use: Use): readonly string[] {
+  const command = use.repeatedBy;
   const { replication, replications, axes = [], where = [], until = [], scenario } = entries[0]!;
   if (command === 'run') return replication ? [`--replication=${replication}`] : [];
-  // Axes that were drawn as samples must not be combined, and those of a single scenario are its own.
-  const isSampled = Object(scenario['sweep']).samples !== undefined;
+
+  // An entry has the values of its samples, which must not be combined. Only the scenario's own axes have their ranges.
+  const { samples, axes: ownAxes = {} } = Object(scenario['sweep']);
+  const isSampled = samples !== undefined;
+  const unknown = axes.map(({ path }) => path).filter((path) => isSampled && !Object.hasOwn(ownAxes, path));
+  if (unknown.length > 0 && !use.givenOptions.some((typed) => optionName(typed) === 'vary')) {
+    throw new UsageError(
+      `${manifest}: does not record the ranges from which its samples were drawn`,
+      `give --vary again for ${unknown.join(', ')}`,
+    );
+  }
+
+  // The name of a case may contain a comma.
+  const quoted = (name: string): string => (name.includes('"') ? `'${name}'` : `"${name}"`);
   const isCommon = (axis: unknown): boolean =>
     entries.every((entry) => entry.axes?.some((each) => JSON.stringify(each) === JSON.stringify(axis)));
   const isAgreed = replications !== undefined && entries.every((entry) => entry.replications === replications);
   return [
-    ...(isSampled ? [] : axes.filter(isCommon)).map(({ path, values }) => `--vary=${path}=${values.join(',')}`),
+    ...(isSampled ? [] : axes.filter(isCommon)).map(
+      ({ path, values, cases }) => `--vary=${path}=${(cases ? values.map(quoted) : values).join(',')}`,
+    ),
     ...where.map((condition) => `--where=${condition}`),
     ...(isAgreed ? [`--replications=${replications}`] : []),
     ...(command === 'sweep' ? until : []).map((precision) => `--until=${precision}`),
