@@ -25,8 +25,10 @@ import { withoutSecrets } from '../../words/address.js';
 import { shellWord } from '../../words/shell.js';
 import { UsageError } from '../failure.js';
 import { settingsOf } from '../options.js';
+import { openManifest } from '../repeating/stored-manifest.js';
 import {
   type Invocation,
+  isManifest,
   readScenario,
   resolveFlags,
   type ScenarioSource,
@@ -69,17 +71,15 @@ interface Flags {
 export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.valid)): Promise<Repetition> {
   const { invocation } = run.valid;
   if (invocation === undefined) return { missing: "this sweep has no machine.json that names the scenario's file" };
-  if (run.source.locatePlugIn)
-    return { missing: "a manifest stands for the scenario's file; give that file to get a command" };
-  const source = unchangedScenario(invocation.scenario, run.source.text);
-  const changed = source === undefined ? invocation.scenario : files.changedFile?.(source);
-  if (source === undefined || changed !== undefined) return { missing: unavailableText(changed!) };
+  const file = unchangedScenario(invocation.scenario, run.source.text);
+  const changed = file === undefined ? invocation.scenario : files.changedFile?.(file);
+  if (file === undefined || changed !== undefined) return { missing: unavailableText(changed!) };
 
   const exact = [...run.valid.set, ...settingsOfCell(run.cell)];
-  const wanted = simulatedSettings(source, exact, run.valid.choices);
+  const wanted = simulatedSettings(run.source, exact, run.valid.choices);
   const candidates = [
     typedFlags(run, invocation, 'seed' in wanted ? wanted.seed : undefined),
-    { set: withPlugInList(exact, source, run.valid), own: {} },
+    { set: isManifest(file) ? withoutPlugInFiles(exact) : withPlugInList(exact, file, run.valid), own: {} },
   ];
   let missing: string | undefined;
   for (const flags of candidates) {
@@ -87,9 +87,11 @@ export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.val
     // Messages hide secrets and control characters, which would change the command.
     if (command === undefined || cleanText(withoutSecrets(command)) !== command) continue;
     try {
+      const source = isManifest(file) ? scenarioIn(file, run, flags) : file;
       const { set, choices, described } = await readFlags(source, { ...flags, expect: run.expect }, files);
       const isSame = isDeepStrictEqual(simulatedSettings(source, set, choices), wanted);
-      if (isSame && hasNeededPlugIns(described, run.valid, wanted)) return { command };
+      const permission = isManifest(file) && described.length > 0 ? ' --run-plug-ins' : '';
+      if (isSame && hasNeededPlugIns(described, run.valid, wanted)) return { command: command + permission };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       missing ??= error.message;
@@ -109,16 +111,29 @@ function loadedFiles({ described }: ValidScenario): KnownFiles {
 /** Matches the paths that stand for another file in each process, such as `/dev/stdin`. */
 const PER_PROCESS_PATH = /^\/(dev\/(stdin|fd\/)|proc\/)/;
 
-/** The scenario that this argument names now, if it still has this text. */
+/** The file that this argument names now, if it is a manifest or still has this text. */
 function unchangedScenario(argument: string, text: string): ScenarioSource | undefined {
   try {
     // A pipe can be read only once.
     if (PER_PROCESS_PATH.test(argument) || statSync(argument, { throwIfNoEntry: false })?.isFIFO()) return undefined;
     const source = readScenario(argument);
-    return source.text === text ? source : undefined;
+    return source.text === text || isManifest(source) ? source : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** The scenario that `run` takes from a manifest. @throws UsageError unless the manifest stands for one scenario, without options */
+function scenarioIn(manifest: ScenarioSource, { drill }: RunToRepeat, { set, own }: Flags): ScenarioSource {
+  const givenOptions = [
+    ...set.map(({ value }) => value),
+    own.workload ?? [],
+    own.faults ?? [],
+    own.invariants ?? [],
+  ].flat();
+  const { sources, options } = openManifest(manifest, { repeatedBy: 'run', givenOptions, runsPlugIns: true, say() {} });
+  if (drill === undefined && sources.length === 1 && options.length === 0) return sources[0]!;
+  throw new UsageError("such a command needs the scenario's own file, not a manifest");
 }
 
 function settingsOfCell(cell: CellValues): readonly Setting[] {
@@ -147,6 +162,11 @@ function withPlugInList(set: readonly Setting[], { path }: ScenarioSource, { des
   if (described.length === 0) return set;
   const value = JSON.stringify(described.map(({ file }) => relative(dirname(path), file)));
   return [...set.filter((setting) => setting.path !== 'plug-ins'), { path: 'plug-ins', value }];
+}
+
+/** A manifest lists its plug-ins itself. A setting with a plug-in's file is always followed by one with the plug-in's name. */
+function withoutPlugInFiles(set: readonly Setting[]): Flags['set'] {
+  return set.filter(({ path }, i) => path !== 'plug-ins' && set.findLastIndex((each) => each.path === path) === i);
 }
 
 /** @returns undefined if the command lacks one of the flags */

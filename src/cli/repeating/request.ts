@@ -9,6 +9,7 @@
 import { basename, isAbsolute } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { UsageError } from '../failure.js';
+import { printStderr } from '../output/output.js';
 import { isManifest, readScenario, type ScenarioSource, type ValidScenario } from '../scenario-file.js';
 import { combinedOptions, type RecordedCommand, typedOptionsOf, valuesOf } from './recorded-command.js';
 
@@ -41,7 +42,8 @@ export async function requestOf<Options extends { readonly runPlugIns?: true }>(
     }
     const { openManifest } = await import('./stored-manifest.js');
     const repeatedBy = names.length === 1 ? command.name() : undefined;
-    const stored = openManifest(source, { repeatedBy, givenOptions, runsPlugIns: given.runPlugIns === true });
+    const runsPlugIns = given.runPlugIns === true;
+    const stored = openManifest(source, { repeatedBy, givenOptions, runsPlugIns, say: printStderr });
     sources.push(...stored.sources);
     recorded = stored.options;
     shard = stored.shard === undefined ? [] : [`--shard=${stored.shard}`];

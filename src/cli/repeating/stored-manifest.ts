@@ -12,7 +12,6 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { count, fitting, isObject, list, object, type Shaped, text } from '../../engine/shape.js';
 import { UsageError } from '../failure.js';
 import { isNewerFormat, settingsFingerprint } from '../output/manifest.js';
-import { printStderr } from '../output/output.js';
 import { version } from '../package-info.js';
 import type { ScenarioSource } from '../scenario-file.js';
 import { commandShape, optionName, type RecordedFile } from './recorded-command.js';
@@ -44,6 +43,8 @@ interface Use {
   /** The options of the command line, as typed. */
   readonly givenOptions: readonly string[];
   readonly runsPlugIns: boolean;
+  /** Prints a warning or a note. */
+  readonly say: (line: string) => void;
 }
 
 export interface OpenedManifest {
@@ -60,7 +61,7 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
   const first = entries[0]!;
   const { command } = first;
   if (first.version !== version()) {
-    printStderr(`warning: etcdsim ${first.version} wrote ${path}, and this is ${version()}, so the results may differ`);
+    use.say(`warning: etcdsim ${first.version} wrote ${path}, and this is ${version()}, so the results may differ`);
   }
   const isRepeated = use.repeatedBy !== undefined && use.repeatedBy === writerOf(first);
   if (isRepeated && command !== undefined && command.checksum !== settingsFingerprint(entries)) {
@@ -68,7 +69,7 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
   }
 
   if (isRepeated && command === undefined)
-    printStderr(`note: ${path} does not record options such as --metrics, --expect and --drills; give them again`);
+    use.say(`note: ${path} does not record options such as --metrics, --expect and --drills; give them again`);
 
   const relocated = relocation(path, command?.files ?? dataFilesOf(first));
   const isExact = isRepeated && command !== undefined;
@@ -170,7 +171,7 @@ function derivedOptions(entries: readonly Entry[], manifest: string, use: Use): 
 function plugInLocator(
   path: string,
   { command, files }: Entry,
-  { givenOptions, runsPlugIns }: Use,
+  { givenOptions, runsPlugIns, say }: Use,
 ): (file: string) => string {
   const ownFiles = new Set(
     givenOptions.flatMap((typed) => [typed.replace(/^[^=]*=/, ''), ...typed.split(/[=,\s"[\]{}]/)]),
@@ -188,8 +189,7 @@ function plugInLocator(
         'if you trust that file, add --run-plug-ins',
       );
     }
-    if (hashes === undefined)
-      printStderr(`warning: ${path} has no hash of ${basename(file)}, so a change would go unnoticed`);
+    if (hashes === undefined) say(`warning: ${path} has no hash of ${basename(file)}, so a change would go unnoticed`);
     return found;
   };
   return (file) => located.getOrInsertComputed(file, locate);
