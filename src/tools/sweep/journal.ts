@@ -6,11 +6,12 @@
  */
 
 import { type FileHandle, open as openFile } from 'node:fs/promises';
+import { basename } from 'node:path';
 import type { CellResult } from '../../analysis/judging/cell.js';
 import { withFormat } from '../../cli/output/manifest.js';
 import { withPathInError, writeWhole } from '../../cli/output/whole-file.js';
 import { type SweepIdentity, sweepId } from './identity.js';
-import type { ScenarioCopy } from './scenario-copy.js';
+import { type ScenarioCopy, withPlugInPaths } from './scenario-copy.js';
 
 /** The file's name in the folder of a sweep. */
 export const JOURNAL = 'cells.jsonl';
@@ -71,7 +72,9 @@ export function* journalText(
   { isWhole }: { readonly isWhole: boolean },
 ): Iterable<string> {
   const sweep = sweepId(identity);
-  yield `${JSON.stringify(withFormat('sweep', { sweep, ...identity, source }))}\n`;
+  const names = source.plugIns.map(({ file }) => basename(file));
+  const copy = names.length === 0 ? source : withPlugInPaths(source, names);
+  yield `${JSON.stringify(withFormat('sweep', { sweep, ...identity, source: copy }))}\n`;
   for (const cell of cells) yield journalLine(sweep, cell);
   if (isWhole) yield journalLine(sweep, { finished: true });
 }

@@ -152,6 +152,7 @@ const invocationShape = object({
   scenario: text,
   set: list(object({ path: text, value: text })),
   own: object({ 'workload?': text, 'faults?': list(text), 'invariants?': list(text) }),
+  'plugIns?': list(text),
   axisValues: list(list(text)),
 });
 
