@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { readExposition } from '../../../src/tools/import/exposition.js';
+import { scrapeFormat } from '../../../src/tools/import/formats/scrape.js';
+import type { MemberScrape } from '../../../src/tools/import/parsed-input.js';
 
 test.each([
   ['x_total 5', 5],
@@ -10,4 +12,16 @@ test.each([
   ['x_total{a="b"', undefined],
 ])('readExposition reads the line %s as %s', (line, value) => {
   expect(readExposition(line).value('x_total')).toBe(value);
+});
+
+test.each([
+  '  0     0    0     0    0     0      0      0 --:--:-- --:--:-- --:--:--     0',
+  '100  171k    0  171k    0     0  20.9M      0 --:--:-- --:--:-- --:--:-- 1205k',
+  '\r  0     0    0     0    0     0      0      0 --:--:-- --:--:-- --:--:--     0\r100 65536 0 65536 0 0 64000 0 --:--:--  0:00:01 --:--:-- 64000',
+])("a pasted scrape keeps the line that follows curl's progress meter %j", (meter) => {
+  const name = 'etcd_disk_wal_fsync_duration_seconds_bucket';
+  const buckets = `${name}{le="0.001"} 700\n${name}{le="+Inf"} 900\n`;
+  const pasted = `  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current\n${meter}${buckets}`;
+  const [scrape] = scrapeFormat.read(pasted, 'm1.txt') as readonly MemberScrape[];
+  expect(scrape!.samples.value(name, { le: '0.001' })).toBe(700);
 });

@@ -16,7 +16,7 @@ export const scrapeFormat: InputFormat = {
   read(text, source) {
     // An `instance` label means that this comes from a Prometheus, which is another format.
     if (/^(?:etcd|process)_\w+\{.*\binstance="/m.test(text)) return undefined;
-    const found = byFile(text, source).flatMap((file) =>
+    const found = byFile(text.replace(PROGRESS_METER, ''), source).flatMap((file) =>
       splitScrapes(file.text).flatMap((scrape) => {
         const { whole, warning } = withoutTruncation(scrape, file.source);
         const atSec = timeOf(scrape);
@@ -34,6 +34,12 @@ export const scrapeFormat: InputFormat = {
       : undefined;
   },
 };
+
+/**
+ * A row of curl's progress meter, such as `100  171k    0  171k    0     0  20.9M      0 --:--:-- --:--:-- --:--:-- 20.9M`. It has no
+ * line end, so in a text from a terminal, the scrape's next line follows it directly.
+ */
+const PROGRESS_METER = /(?<![^\n])(?:.*\r)*(?: *[\d:.-]+[kMG]? ){8,11} *[\d.]+[kMG]?(?=[a-z#])/g;
 
 /** The scrape's Unix time, from the optional timestamp after a value: in ms, or in seconds as in OpenMetrics. */
 function timeOf(scrape: string): number | undefined {
