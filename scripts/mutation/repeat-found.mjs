@@ -7,7 +7,7 @@
 /**
  * @param {{ id: string, result: string }[]} rows the rows of the journal to repeat
  * @param changes every change that can be made to the present source
- * @param search makes a change, runs a default search, and resolves to an object with its `result`
+ * @param search makes a change, runs a default search, and resolves to an object with its `result`, and the `run` of any violation
  * @param {Record<string, string>} knownLosses the reason for each known loss, by id
  * @returns the ids of the changes by outcome, and in `surprises` a sentence for each outcome that was not expected
  */
@@ -16,7 +16,9 @@ export async function repeatFound(rows, { changes, search, knownLosses, print })
   const outcomes = { found: [], lost: [], gone: [], surprises: [] };
   for (const [i, id] of ids.entries()) {
     const change = changes.find((each) => each.id === id);
-    const { result } = change === undefined ? { result: 'gone' } : await search(change);
+    const outcome = change === undefined ? { result: 'gone' } : await search(change);
+    // A panic in one of the first runs counts as a crash in the journal. Here it only means that the search finds the change sooner.
+    const result = outcome.run === undefined ? outcome.result : 'found';
     print(`${i + 1}/${ids.length} ${id} ${result}`);
     // A crash is no find, since a broken build makes every search crash.
     outcomes[result === 'found' || result === 'gone' ? result : 'lost'].push(id);

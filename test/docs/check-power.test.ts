@@ -25,6 +25,12 @@ test('only found changes are repeated, and one that now survives or crashes is l
   });
 });
 
+test('a change whose panic now comes in the first run is still found', async () => {
+  const search = async () => ({ result: 'crashed', run: 1 });
+  const options = { changes: [{ id: 'soon' }], search, knownLosses: {}, print: () => {} };
+  expect(await repeatFound([{ id: 'soon', result: 'found' }], options)).toMatchObject({ found: ['soon'] });
+});
+
 test.each([
   ['survived', []],
   ['crashed', ['slow: expected "survived", got "crashed"']],
