@@ -71,9 +71,9 @@ function warnedMetricsOf(metrics: RunResult['metrics']): RunResult['metrics'] {
 export function failureCollector(failure: InjectedFailure): Collector<DrillResult> {
   const { earliestEnd, baseline } = failure;
 
-  const observe: Observer<DrillResult> = (observations, scenario, requests) => {
-    const log = new RequestLog(requests, scenario.workload.kind);
-    const events = recordEvents(observations, scenario);
+  const observe: Observer<DrillResult> = (observations, { workload }, requests) => {
+    const log = new RequestLog(requests, workload.kind);
+    const events = recordEvents(observations, requests);
     const recordUntil = (times: RunTimes, queues = baseline.queues): RunRecord => ({
       ...events,
       requests: withoutUsualQueues(log.requests(times.startUs), queues, times),
@@ -84,7 +84,7 @@ export function failureCollector(failure: InjectedFailure): Collector<DrillResul
 
     const collect = (output: RunOutput): DrillResult => {
       const { withoutFaults: rerun, startUs, endUs } = output;
-      const runControl = () => rerun && requestsWithoutFaults(rerun, scenario.workload.kind, endUs - startUs);
+      const runControl = () => rerun && requestsWithoutFaults(rerun, workload.kind, endUs - startUs);
       // The baseline is too short to show the usual queues of a longer run. A *control* repeats that whole run without the failure.
       const needsControl = endUs - startUs > QUIET_RUN_US && log.requests(startUs).some(hasQueued);
       const control = needsControl ? runControl() : undefined;

@@ -64,7 +64,7 @@ export function observe(observations: Observations, scenario: ResolvedScenario):
       }
     });
   }
-  const events = recordEvents(observations, scenario);
+  const events = recordEvents(observations);
   const attemptsOf = observeSteps(observations, scenario);
   const faultEvents: FaultEvent[] = [];
   observations.subscribe('faults', (event) => faultEvents.push(event));

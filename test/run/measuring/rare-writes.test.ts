@@ -53,3 +53,12 @@ test('a leader that was replaced long ago makes no later read count', () => {
   expect(alone).toBeGreaterThan(4);
   expect(noWritesSec('at: 27s, target: m2', crash, 'members: 5, leader: m3')).toBe(alone);
 });
+
+test('the quorum is that of the present voters', () => {
+  const removal = (at: string, target: string) =>
+    `{ at: ${at}, action: change-members, change: remove, target: ${target} }`;
+  const shrunk = [removal('6s', 'm5'), removal('12s', 'm4'), '{ at: 28s, action: pause, target: m3, for: 2s }'];
+  expect(noWritesSec('at: 27s, target: m2', shrunk.join(), 'members: 5, leader: m1')).toBeCloseTo(2, 1);
+  const withoutDead = ['{ at: 2s, action: crash, target: m4 }', removal('8s', 'm4')];
+  expect(noWritesSec('at: 27s, target: m2', withoutDead.join(), 'members: 4, leader: m1')).toBe(0);
+});
