@@ -130,3 +130,16 @@ test('a crash that destroys a backup is not called harmless', () => {
   const { cause } = explainRun(parseScenario(PUTS, { set }), { cache: false }).verdict;
   expect(cause).toContain("m2's crash (2 to 4 s) shows no harm in the experiments, but an admin operation failed");
 });
+
+test("what remains without a repeating fault in its own time leaves out another fault's failures", () => {
+  const set = {
+    network: '{}',
+    workload: '{ kind: open-loop, operations: put, rate: 20/s, timeout: 500ms }',
+    faults:
+      '[{ at: 2s, action: pause, target: leader, for: 2s, every: 8s }, { at: 7s, action: crash, target: leader, for: 1s }]',
+    'stop.after': '45s',
+  };
+  const { cause } = explainRun(parseScenario(PUTS, { set }), { cache: false }).verdict;
+  expect(cause).toContain('no request fails in that time');
+  expect(cause).not.toMatch(/\d requests fail in that time/);
+});
