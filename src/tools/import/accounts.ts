@@ -281,6 +281,7 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
     else if (isPlaceholder(value)) unused.push(`${flag}, whose value ${value} is defined elsewhere`);
     else if (claim?.value === value || (comparableValue(flag, value) ?? value) === comparableValue(flag, claim?.value))
       told.push(`${flag} ${shownValue(flag, value)}`);
+    else if (value === '') unused.push(`${flag}, which is empty`);
     else unused.push(`${flag} ${value}, since ${claim?.source} has ${claim?.value ?? "etcd's default"}`);
   }
 
