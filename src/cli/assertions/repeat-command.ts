@@ -123,6 +123,8 @@ function unchangedScenario(argument: string, text: string): ScenarioSource | und
   }
 }
 
+const NEEDS_OWN_FILE = "such a command needs the scenario's own file, not a manifest";
+
 /** The scenario that `run` takes from a manifest. @throws UsageError unless the manifest stands for one scenario, without options */
 function scenarioIn(manifest: ScenarioSource, { drill }: RunToRepeat, { set, own }: Flags): ScenarioSource {
   const givenOptions = [
@@ -133,7 +135,7 @@ function scenarioIn(manifest: ScenarioSource, { drill }: RunToRepeat, { set, own
   ].flat();
   const { sources, options } = openManifest(manifest, { repeatedBy: 'run', givenOptions, runsPlugIns: true, say() {} });
   if (drill === undefined && sources.length === 1 && options.length === 0) return sources[0]!;
-  throw new UsageError("such a command needs the scenario's own file, not a manifest");
+  throw new UsageError(NEEDS_OWN_FILE);
 }
 
 function settingsOfCell(cell: CellValues): readonly Setting[] {
@@ -201,7 +203,7 @@ function settingText({ path, value }: Setting): string {
 function readFlags(source: ScenarioSource, flags: Flags & Pick<RunToRepeat, 'expect'>, files: KnownFiles) {
   const describe = (file: string): PlugInDescription => {
     const known = files.plugInAt(file);
-    if (known === undefined) throw new UsageError(unavailableText(file));
+    if (known === undefined) throw new UsageError(source.locatePlugIn ? NEEDS_OWN_FILE : unavailableText(file));
     return { ...known, file };
   };
   const set = flags.set.map(({ path, value }) => ({ path, value }));

@@ -70,8 +70,12 @@ export function combinedOptions(
   given: readonly string[],
   fullPath = (name: string) => name,
 ): readonly string[] {
-  const replaced = new Set(given.flatMap((typed) => claimsOf(typed, fullPath)));
-  const kept = recorded.filter((typed) => !claimsOf(typed, fullPath).some((claim) => replaced.has(claim)));
+  const replaces = (newer: string, older: string): boolean => {
+    // These two may load a plug-in, which an axis can then name.
+    if (optionName(newer) === 'vary' && ['balancer', 'variant'].includes(optionName(older))) return false;
+    return claimsOf(newer, fullPath).some((claim) => claimsOf(older, fullPath).includes(claim));
+  };
+  const kept = recorded.filter((older) => !given.some((newer) => replaces(newer, older)));
   const rankOf = (typed: string): number => SHAPING_OPTIONS.indexOf(optionName(typed));
   return [...kept, ...given].sort((a, b) => rankOf(a) - rankOf(b));
 }
