@@ -126,7 +126,7 @@ export function causeRules(runs: Runs, names: FaultNames, context: Context): rea
     ['(.*) shows? no harm(?: in the experiments)?, but .*', ofFaults((faults) => causes.harmless(faults))],
     ['(.*) made no significant difference', ofFaults((faults) => causes.insignificant(faults))],
     [
-      '(.*) had no effect, because etcd refused (?:it|them)',
+      '(.*) (?:did not take effect|had no effect, because etcd refused (?:it|them))',
       ofFaults((faults) =>
         holds(
           faults.every((fault) => wasStruck(fault, 'operation-refused')),
