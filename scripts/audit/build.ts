@@ -111,7 +111,7 @@ function simulate(simulator: typeof Running & typeof Tracking, settings: Setting
   const { summary, startUs } = simulator.runScenario(settings, options);
   for (const request of tracker.open()) keep(request);
 
-  const { isApi, moments, metrics, bounds, endUs, events } = summary!;
+  const { isApi, moments, metrics, bounds, endUs, events, members } = summary!;
   const all = tracked
     .filter(({ ended }) => ended >= startUs)
     .map((each) => ({ ...each, sent: (each.sent - startUs) / 1e6, ended: (each.ended - startUs) / 1e6 }));
@@ -120,6 +120,7 @@ function simulate(simulator: typeof Running & typeof Tracking, settings: Setting
     toEtcd: all.filter(({ isToEtcd }) => isToEtcd),
     events: moments.map((moment) => ({ ...moment, at: moment.atUs / 1e6 })) as Evidence['events'],
     metrics: { ...bounds, ...metrics },
+    received: Object.fromEntries(members.map(({ name, received }) => [name, received])),
     end: endUs / 1e6,
     cost: events,
   };

@@ -8,6 +8,7 @@ import {
   absencesOf,
   type Evidence,
   endedOf,
+  eventsOf,
   failedOf,
   isCertainOutage,
   latencyOf,
@@ -135,6 +136,22 @@ export function drillRules(drills: readonly DrillEvidence[], quiet: readonly Evi
   const withoutController = ({ runs }: DrillEvidence): number =>
     runs.filter((run) => absencesOf(run).length > 0).length;
   return [
+    [
+      'In these drills, no write succeeded for a time in which the cluster would have taken writes',
+      () => {
+        // The cluster can take writes once it has a new leader, and all along if a single fault has spared its leader.
+        const keepsWorking = (run: Evidence): boolean =>
+          eventsOf(run, 'fault-struck').length === 1 && eventsOf(run, 'became-leader').length === 0;
+        const hasSuchTime = (run: Evidence): boolean =>
+          writeGapsOf(run).some(({ from, heldFrom, to }) =>
+            keepsWorking(run) ? to - heldFrom > 1 : eventsOf(run, 'became-leader', [from, to - 0.5]).length > 0,
+          );
+        return holds(
+          drills.filter(({ runs }) => runs.some(hasSuchTime)).length > 1,
+          'fewer than two drills have such a time',
+        );
+      },
+    ],
     [
       `The worst is (.*), which ${IMPACT}`,
       (noun, verb, rest) => {

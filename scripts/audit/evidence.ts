@@ -39,6 +39,8 @@ export interface Evidence {
   readonly events: readonly RunEvent[];
   /** The values or lower bounds of the run's metrics, for what requests do not show, such as lost leases. */
   readonly metrics: Readonly<Record<string, number>>;
+  /** How many requests each member received, every attempt included. */
+  readonly received: Readonly<Record<string, number>>;
   readonly end: number;
   /** The number of the simulator's events, in which the budget of a verdict is given. */
   readonly cost: number;

@@ -73,6 +73,14 @@ function requestRules(runs: Runs, context: Context): readonly Rule[] {
   return [
     [`No ${REQUESTS} failed`, () => isCount('0', failedOf(run).length)],
     [
+      `(m\\d+) received (${COUNT}) requests in a retry storm`,
+      (member, count) =>
+        worst(
+          isCount(count, run.received[member]!),
+          holds(run.received[member]! > 2 * run.toEtcd.length, `the clients issued ${run.toEtcd.length} requests`),
+        ),
+    ],
+    [
       `(All )?(${COUNT})(?: of (${COUNT}))? ${REQUESTS} failed`,
       (all, count, of) =>
         worst(isCount(count, about(failedOf(run))), all || of ? isCount(of || count, endedOf(run).length) : TRUE),

@@ -44,6 +44,7 @@ const ADVICE = [
   '± and [ ] are 95 % confidence intervals',
   'The intervals for differences are adjusted',
   'Means of ',
+  'A ratio is shown as "-" if',
 ];
 
 export function auditText(text: string, rules: readonly Rule[]): readonly AuditedSentence[] {
