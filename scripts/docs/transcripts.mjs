@@ -87,7 +87,7 @@ export const TRANSCRIPTS = {
     picture: 'counterexamples/commits-older-terms.svg',
   },
   disks: last('compare decisions/zones --vary "cluster.disk=gp3,io2,nvme" --replications 3'),
-  ranked: last('check --variant ./mine.mjs --seed 1'),
+  ranked: last('check --variant ./mine.mjs --seed 4'),
   'lease-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,
     'lease-reads',
