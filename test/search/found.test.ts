@@ -182,6 +182,21 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     return isReached;
   },
 
+  // A member that was added again wins an election, while the last configuration that it has applied still lacks it.
+  'elected-before-its-snapshot-is-applied.json': (schedule) => {
+    const observations = new Observations();
+    const isVoter = new Map<string, boolean>();
+    let isReached = false;
+    observations.subscribe('steps', (event) => {
+      if (event.kind === 'configured') isVoter.set(event.member, event.config.voters.includes(event.member));
+    });
+    observations.subscribe('roles', ({ kind, member }) => {
+      isReached ||= kind === 'became-leader' && isVoter.get(member) === false;
+    });
+    runAtItsLevel(schedule, { observations });
+    return isReached;
+  },
+
   // Raft has accepted a later snapshot by the time that a membership change is applied.
   'snapshot-overtakes-a-membership-change.json': inMethod<MemberProcess>(
     MemberProcess.prototype,
