@@ -16,7 +16,7 @@ export class OutOfBounds extends Error {
  * They are no protection against a hostile plug-in, which can import any module.
  */
 const NONDETERMINISTIC_GLOBALS = [
-  ...['Date', 'performance', 'crypto', 'process', 'fetch'],
+  ...['Date', 'Temporal', 'performance', 'crypto', 'process', 'fetch'],
   ...['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'],
 ];
 

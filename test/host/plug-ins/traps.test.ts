@@ -11,7 +11,7 @@ function readInPlugIn(name: string): unknown {
   }
 }
 
-test.each(['Date', 'setTimeout'])('a plug-in cannot use %s, even after other code has redefined it', (name) => {
+test.each(['Date', 'Temporal', 'setTimeout'])('a plug-in cannot use %s, even after other code has redefined it', (name) => {
   const original = Reflect.get(globalThis, name);
   expect(() => readInPlugIn(name)).toThrow(OutOfBounds);
 
