@@ -1,8 +1,13 @@
 /* The entry point of the bundled command-line program. */
 
+import { enableCompileCache } from 'node:module';
 import { setV8Flags } from './cli/v8-flags.js';
 
 setV8Flags();
+
+// Saves every thread the parsing of the simulator. It comes after the flags, since V8 refuses code that was compiled with others.
+const { directory } = enableCompileCache();
+if (directory !== undefined) process.env['NODE_COMPILE_CACHE'] ??= directory;
 
 // Stream errors must not crash the process. cli/output/output.ts handles failed writes to stdout, and those to stderr are ignored.
 process.stdout.on('error', () => {});
