@@ -9,6 +9,7 @@ export { Fifo } from './fifo.js';
 export { groupBy } from './group-by.js';
 export type { HistogramBucket } from './histogram.js';
 export { InvariantError, invariant, violated } from './invariant.js';
+export { memoized } from './memoized.js';
 export { NumberPairs } from './number-pairs.js';
 export type * from './options/declaration.js';
 export { declarationProblem } from './options/declaration-problem.js';

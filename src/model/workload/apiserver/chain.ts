@@ -12,6 +12,7 @@ import {
   all,
   currentContext,
   invariant,
+  memoized,
   type Process,
   replaceContext,
   sleep,
@@ -179,7 +180,7 @@ export class Chain {
   }
 
   private *runCommand(text: string): Process {
-    const [verb, target = '', ...args] = text.split(' ');
+    const { verb, target, args } = commandOf(text);
     const { program } = this;
     const { apiserver, machine } = program.parts;
     switch (verb) {
@@ -225,7 +226,7 @@ export class Chain {
         yield* program.milestone(target).wait();
         break;
       default: {
-        const requests = this.request(verb!, target, args);
+        const requests = this.request(verb, target, args);
         yield* this.passes?.step(requests) ?? requests;
       }
     }
@@ -244,7 +245,7 @@ export class Chain {
   private *request(verb: string, target: string, [first, second]: readonly string[]): Process {
     const { apiserver } = this.program.parts;
     const key = expandKey(apiserver, target);
-    const [, resource = '', name = ''] = KEY.exec(key) ?? [];
+    const { resource, name, namespace } = objectAt(key);
     // `keep` is `create`, and `reconcile` is `ensure` (read, and create if missing), but both skip objects in the watch cache.
     const trustsCache = verb === 'keep' || verb === 'reconcile';
     const cached = trustsCache ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
@@ -252,7 +253,7 @@ export class Chain {
       this.seen.set(key, cached);
       return;
     }
-    const object = (): WrittenObject => ({ name, ...namespaceOf(resource, name), valueBytes: Number(first) });
+    const object = (): WrittenObject => ({ name, namespace, valueBytes: Number(first) });
     if (this.skipsNextThink && this.chain.thinks !== 'call') this.skipsNextThink = false;
     else yield* this.think();
     switch (verb) {
@@ -416,9 +417,20 @@ function timerUs(name: string): number {
   return us;
 }
 
-function namespaceOf(resource: string, name: string): Pick<WrittenObject, 'namespace'> {
-  if (resource === 'namespaces') return { namespace: name };
-  return QUOTA_RESOURCES.has(resource) ? { namespace: name.split('/')[0]! } : {};
+/** Every run has the same few thousand steps, so each is taken apart only once. */
+const commandOf = memoized((text) => {
+  const [verb = '', target = '', ...args] = text.split(' ');
+  return { verb, target, args };
+});
+
+const objectAt = memoized((key) => {
+  const [, resource = '', name = ''] = KEY.exec(key) ?? [];
+  return { resource, name, namespace: namespaceOf(resource, name) };
+});
+
+function namespaceOf(resource: string, name: string): string | undefined {
+  if (resource === 'namespaces') return name;
+  return QUOTA_RESOURCES.has(resource) ? name.split('/')[0]! : undefined;
 }
 
 /** Fills in what names this apiserver: its address, and the 26 letters of its identity. */

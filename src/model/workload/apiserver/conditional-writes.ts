@@ -6,7 +6,7 @@ export interface WrittenObject {
   /** Includes the namespace; empty if the resource is a single object. */
   readonly name: string;
   readonly valueBytes: number;
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
   readonly leaseId?: number;
 }
 

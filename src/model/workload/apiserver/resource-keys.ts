@@ -4,6 +4,7 @@
  * clusters is simulated in full; the *other etcd* is fast and never fails.
  */
 
+import { memoized } from '../../../engine/index.js';
 import type { Release } from './release.js';
 
 /** An object's key in etcd. @param client the name of an etcd client: its resource, maybe with an API version (`events.v1`) */
@@ -12,21 +13,9 @@ export function keyOf(client: string, name: string): string {
 }
 
 /** The resource that a client serves: `events` of `events.v1`. */
-export function resourceOf(client: string): string {
-  return client.replace(/\.\w+$/, '');
-}
+export const resourceOf = memoized((client) => client.replace(/\.\w+$/, ''));
 
-/** Memoizes `prefixOf`, which runs for every request. */
-const prefixes = new Map<string, string>();
-
-export function prefixOf(client: string): string {
-  let prefix = prefixes.get(client);
-  if (prefix === undefined) {
-    prefix = `/registry/${resourceOf(client)}/`;
-    prefixes.set(client, prefix);
-  }
-  return prefix;
-}
+export const prefixOf = memoized((client) => `/registry/${resourceOf(client)}/`);
 
 /** Whether the simulated etcd stores events beside everything else, everything but events, or only events. */
 export type EventStorage = 'shared' | 'elsewhere' | 'only';
