@@ -25,33 +25,34 @@ export function compactFromAll({ simulator, programs, willCompact }: WorkloadEnv
  * Source: Kubernetes, apiserver/pkg/storage/etcd3/compact.go.
  */
 export function startCompaction(simulator: Simulator, client: EtcdClient, intervalUs: number): void {
+  spawn(keepCompacting(simulator, client, intervalUs));
+}
+
+function* keepCompacting(simulator: Simulator, client: EtcdClient, intervalUs: number): Process {
   const call = (request: Request) => wait<Outcome>((done) => client.request(request, done));
-  const compact = function* (): Process {
-    let version = 0;
-    /** The store's revision one interval ago; 0 = not known yet. */
-    let revision = 0;
-    for (;;) {
-      yield* sleep(simulator, intervalUs);
-      const text = String(revision);
-      const outcome = yield* call({
-        kind: 'txn',
-        compares: [{ key: KEY, target: 'version', result: '=', operand: version }],
-        success: [{ kind: 'put', key: KEY, value: { text, sizeBytes: text.length } }],
-        failure: [{ kind: 'range', key: KEY }],
-      });
-      if (outcome.kind !== 'txn') continue;
-      const previousRevision = revision;
-      revision = outcome.header.revision;
-      if (!outcome.succeeded) {
-        version = (outcome.responses[0] as RangeResponse).kvs[0]?.version ?? 0;
-        continue;
-      }
-      version++;
-      // A failure does not matter, since the next compaction includes this one.
-      if (previousRevision > 0) yield* call({ kind: 'compact', revision: previousRevision });
+  let version = 0;
+  /** The store's revision one interval ago; 0 = not known yet. */
+  let revision = 0;
+  for (;;) {
+    yield* sleep(simulator, intervalUs);
+    const text = String(revision);
+    const outcome = yield* call({
+      kind: 'txn',
+      compares: [{ key: KEY, target: 'version', result: '=', operand: version }],
+      success: [{ kind: 'put', key: KEY, value: { text, sizeBytes: text.length } }],
+      failure: [{ kind: 'range', key: KEY }],
+    });
+    if (outcome.kind !== 'txn') continue;
+    const previousRevision = revision;
+    revision = outcome.header.revision;
+    if (!outcome.succeeded) {
+      version = (outcome.responses[0] as RangeResponse).kvs[0]?.version ?? 0;
+      continue;
     }
-  };
-  spawn(compact());
+    version++;
+    // A failure does not matter, since the next compaction includes this one.
+    if (previousRevision > 0) yield* call({ kind: 'compact', revision: previousRevision });
+  }
 }
 
 /** How long an apiserver waits before it looks for compactions by others. Source: as above (runWatchLoop). */

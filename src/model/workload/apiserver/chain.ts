@@ -143,15 +143,17 @@ export class Chain {
 
   private *inParallel(steps: readonly RecordedStep[], workers: number): Process {
     const left = [...steps];
-    const worker = function* (this: Chain, _: unknown, index: number): Process {
-      const chain = new Chain(this.program, `${this.name}/${index + 1}`, this.chain);
-      for (let next = left.shift(); next !== undefined; next = left.shift()) {
-        yield* chain.runSteps([next]);
-        yield* chain.think();
-        chain.skipsNextThink = true;
-      }
-    };
-    yield* all(Array.from({ length: workers }, worker, this));
+    const newChain = (index: number): Chain => new Chain(this.program, `${this.name}/${index + 1}`, this.chain);
+    yield* all(Array.from({ length: workers }, (_, index) => newChain(index).takeFrom(left)));
+  }
+
+  /** Runs steps from a list that it shares with other chains. */
+  private *takeFrom(left: RecordedStep[]): Process {
+    for (let next = left.shift(); next !== undefined; next = left.shift()) {
+      yield* this.runSteps([next]);
+      yield* this.think();
+      this.skipsNextThink = true;
+    }
   }
 
   /** Repeats steps with the period of a named timer, either for ever or until the milestone `until` is reached. */

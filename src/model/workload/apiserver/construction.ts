@@ -7,7 +7,7 @@
  * `machine.sampler` a function that draws a duration.
  */
 
-import { all, type Process, replaceContext, sleep, spawn } from '../../../engine/index.js';
+import { all, type Process, replaceContext, type Sampler, sleep, spawn } from '../../../engine/index.js';
 import { Signal } from '../signal.js';
 import type { Apiserver } from './apiserver.js';
 import type { ProgramParts } from './chain.js';
@@ -104,56 +104,78 @@ interface CountedCache {
 
 const meanUs = ({ minUs, maxUs }: { minUs: number; maxUs: number }): number => (minUs + maxUs) / 2;
 
-/** Returns a function that says what an apiserver does with a client once it is connected. */
-function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: StorageOptions): (client: string) => Duties {
-  const { machine, release } = apiserver;
-  const { simulator } = machine;
-  /** The first client after the compactor's also asks the members for the size of their database. */
-  const sizeMonitorClient = release.recording.clients[1]!;
-  const beforeList = machine.worker('cacheList', 'caches');
-  const beforeWatch = machine.worker('cacheWatch', 'caches');
-  const countPeriod = machine.sampler(TIMER_RANGES.count, 'counts');
-  const cleanupPeriod = machine.sampler(TIMER_RANGES.keyCleanup, 'key-cleanups');
-  const checkPeriod = machine.sampler(TIMER_RANGES.cacheCheck, 'cache-checks');
+/** The tasks that a client can have. */
+class ClientTasks {
+  private readonly apiserver: Apiserver;
+  private readonly beforeList: () => Process;
+  private readonly beforeWatch: () => Process;
+  private readonly countPeriod: Sampler;
+  private readonly cleanupPeriod: Sampler;
+  private readonly checkPeriod: Sampler;
 
-  // The tasks that a client can have.
-  const fillCache = function* (client: string): Process {
-    yield* beforeList();
-    const revision = yield* apiserver.list(client, CACHE_LIST_LIMIT);
-    yield* beforeWatch();
-    apiserver.watch(client, revision);
-  };
-  const keepCounting = function* (count: () => Process<unknown>): Process {
-    yield* beforeList();
+  constructor(apiserver: Apiserver) {
+    const { machine } = apiserver;
+    this.apiserver = apiserver;
+    this.beforeList = machine.worker('cacheList', 'caches');
+    this.beforeWatch = machine.worker('cacheWatch', 'caches');
+    this.countPeriod = machine.sampler(TIMER_RANGES.count, 'counts');
+    this.cleanupPeriod = machine.sampler(TIMER_RANGES.keyCleanup, 'key-cleanups');
+    this.checkPeriod = machine.sampler(TIMER_RANGES.cacheCheck, 'cache-checks');
+  }
+
+  *fillCache(client: string): Process {
+    yield* this.beforeList();
+    const revision = yield* this.apiserver.list(client, CACHE_LIST_LIMIT);
+    yield* this.beforeWatch();
+    this.apiserver.watch(client, revision);
+  }
+
+  *keepCounting(count: () => Process<unknown>): Process {
+    const { machine } = this.apiserver;
+    yield* this.beforeList();
     yield* machine.work(COUNT_AFTER_LIST_US);
     for (;;) {
       yield* count();
-      yield* sleep(simulator, countPeriod());
+      yield* sleep(machine.simulator, this.countPeriod());
     }
-  };
-  const refresh = function* (cache: CountedCache): Process {
-    yield* apiserver.refresh(cache.client);
-    cache.refreshedUs = simulator.nowUs;
-  };
-  const cleanUp = function* (cache: CountedCache): Process {
+  }
+
+  *refresh(cache: CountedCache): Process {
+    yield* this.apiserver.refresh(cache.client);
+    cache.refreshedUs = this.apiserver.nowUs;
+  }
+
+  *cleanUp(cache: CountedCache): Process {
+    const { simulator } = this.apiserver.machine;
     for (;;) {
-      yield* sleep(simulator, cleanupPeriod());
-      if (simulator.nowUs - cache.refreshedUs >= TIMER_RANGES.keyCleanup.minUs) yield* refresh(cache);
+      yield* sleep(simulator, this.cleanupPeriod());
+      if (simulator.nowUs - cache.refreshedUs >= TIMER_RANGES.keyCleanup.minUs) yield* this.refresh(cache);
     }
-  };
+  }
+
+  *keepCheckingConsistency(client: string): Process {
+    const { apiserver } = this;
+    for (;;) {
+      yield* sleep(apiserver.machine.simulator, this.checkPeriod());
+      yield* apiserver.listOnce(client, undefined, apiserver.cache(client).revision);
+    }
+  }
+}
+
+/** Returns a function that says what an apiserver does with a client once it is connected. */
+function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: StorageOptions): (client: string) => Duties {
+  const { release } = apiserver;
+  /** The first client after the compactor's also asks the members for the size of their database. */
+  const sizeMonitorClient = release.recording.clients[1]!;
+  const tasks = new ClientTasks(apiserver);
+
   /** The timers that count objects in the cache, and drop the sizes of deleted objects. etcd sees only their cache refreshes. */
   const countInCache = (client: string): Timer[] => {
     const cache = { client, refreshedUs: Number.NEGATIVE_INFINITY };
     return [
-      { periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(keepCounting(() => refresh(cache))) },
-      { periodUs: meanUs(TIMER_RANGES.keyCleanup), start: () => spawn(cleanUp(cache)) },
+      { periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(tasks.keepCounting(() => tasks.refresh(cache))) },
+      { periodUs: meanUs(TIMER_RANGES.keyCleanup), start: () => spawn(tasks.cleanUp(cache)) },
     ];
-  };
-  const keepCheckingConsistency = function* (client: string): Process {
-    for (;;) {
-      yield* sleep(simulator, checkPeriod());
-      yield* apiserver.listOnce(client, undefined, apiserver.cache(client).revision);
-    }
   };
 
   // Which tasks a client gets depends on its resource and on the release.
@@ -162,10 +184,11 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Stora
     if (hasCache(client) && release.countsInCache) timers.push(...countInCache(client));
     else if (!WITHOUT_CACHE.has(client)) {
       const count = () => apiserver.count(client);
-      timers.push({ periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(keepCounting(count)) });
+      timers.push({ periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(tasks.keepCounting(count)) });
     }
     if (hasCache(client) && release.checksCache) {
-      timers.push({ periodUs: meanUs(TIMER_RANGES.cacheCheck), start: () => spawn(keepCheckingConsistency(client)) });
+      const start = (): void => spawn(tasks.keepCheckingConsistency(client));
+      timers.push({ periodUs: meanUs(TIMER_RANGES.cacheCheck), start });
     }
     if (client === COMPACTOR_CLIENT && compactionIntervalUs > 0) {
       timers.push({
@@ -186,7 +209,7 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Stora
           timers.push({ periodUs, start: () => spawn(watchDatabaseSize(apiserver, client)) });
       }
     }
-    return { fillCache: hasCache(client) ? () => fillCache(client) : undefined, timers };
+    return { fillCache: hasCache(client) ? () => tasks.fillCache(client) : undefined, timers };
   };
 }
 

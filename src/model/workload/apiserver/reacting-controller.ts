@@ -1,3 +1,4 @@
+import type { Process } from '../../../engine/index.js';
 import type { Apiserver } from './apiserver.js';
 import type { ProcessCpu } from './process-cpu.js';
 import type { ReactingController } from './recording.js';
@@ -18,20 +19,7 @@ export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, 
   const { resource, follows, objects, workers } = controller;
   const cpuWork = machine.worker(controller.thinks as keyof typeof CPU, name);
   const writtenBytes = new Map<string, number>();
-  const queue = new WorkQueue(workers, function* (object) {
-    yield* cpuWork();
-    const { other, bytes } = objects[object]!;
-    const otherVersion = other === undefined ? 0 : (apiserver.cache(follows).get(keyOf(follows, other))?.version ?? 0);
-    // Content is not modelled: the object's size follows the other's version, and an equal size means no change.
-    const valueBytes = bytes[Math.min(otherVersion, bytes.length - 1)]!;
-    if (writtenBytes.get(object) === valueBytes) return;
-    writtenBytes.set(object, valueBytes);
-    yield* apiserver.update(
-      resource,
-      { name: object, valueBytes },
-      apiserver.cache(resource).get(keyOf(resource, object)),
-    );
-  });
+  const queue = new WorkQueue(workers, (object) => rewrite(object, { apiserver, controller, cpuWork, writtenBytes }));
   queue.start();
 
   // Queue an object when it is created (or at once, with `includesOld`), and whenever the object that it depends on changes.
@@ -47,4 +35,24 @@ export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, 
     const changed = kv.key.slice(prefixOf(follows).length);
     for (const object of known) if (objects[object]!.other === changed) queue.add(object);
   });
+}
+
+interface Rewriter {
+  readonly apiserver: Apiserver;
+  readonly controller: ReactingController;
+  readonly cpuWork: () => Process;
+  readonly writtenBytes: Map<string, number>;
+}
+
+function* rewrite(object: string, { apiserver, controller, cpuWork, writtenBytes }: Rewriter): Process {
+  const { resource, follows, objects } = controller;
+  yield* cpuWork();
+  const { other, bytes } = objects[object]!;
+  const otherVersion = other === undefined ? 0 : (apiserver.cache(follows).get(keyOf(follows, other))?.version ?? 0);
+  // Content is not modelled: the object's size follows the other's version, and an equal size means no change.
+  const valueBytes = bytes[Math.min(otherVersion, bytes.length - 1)]!;
+  if (writtenBytes.get(object) === valueBytes) return;
+  writtenBytes.set(object, valueBytes);
+  const seen = apiserver.cache(resource).get(keyOf(resource, object));
+  yield* apiserver.update(resource, { name: object, valueBytes }, seen);
 }
