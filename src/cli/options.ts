@@ -132,7 +132,7 @@ export function settingsOf(options: {
 export const expectOption = (example = 'put_latency_p99 < 100ms') =>
   new Option(
     '--expect <assertion>',
-    `an additional assertion that every run must pass; exit code 1 if it fails; repeatable (example: --expect "${example}")`,
+    `an additional assertion that every run must pass, unless it ends like "in 90% of runs"; exit code 1 if it fails; repeatable (example: --expect "${example}")`,
   ).argParser((text: string, before: readonly string[] = []): readonly string[] => [...before, text]);
 
 export const junitOption = () =>

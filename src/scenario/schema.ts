@@ -97,7 +97,7 @@ const SECTIONS = {
     { optional: 'none' },
   ),
   expect: declareKey({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
-    'assertions that every run must pass, such as errors = 0 or put_latency_p99 < 100ms; exit code 1 if one fails',
+    'assertions that the runs must pass, such as errors = 0 or no_writes < 2s in 90% of runs; exit code 1 if one fails',
     { optional: 'nothing' },
   ),
   sweep: map('what etcdsim sweep runs: one cell per combination of the values of all axes', SWEEP, { default: {} }),

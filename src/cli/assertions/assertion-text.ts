@@ -5,10 +5,11 @@
  * *verdict* is the text that says what happened in a run, and why. A *finding* is the reason why one run fails an assertion.
  */
 
-import type { Assertion, MeasuredValues } from '../../analysis/judging/assertions.js';
+import { type Assertion, type MeasuredValues, withoutSuffix } from '../../analysis/judging/assertions.js';
 import type { FailedRun } from '../../analysis/judging/judgement.js';
 import { TOO_THIN } from '../../analysis/judging/judgement.js';
 import { acceptanceText, withNote } from '../../analysis/judging/lost-work.js';
+import type { CellsJudgement } from '../../analysis/judging/tolerance.js';
 import type { SimulationJob } from '../../host/jobs/simulate.js';
 import type { JunitSuite } from '../../report/junit.js';
 import { NEVER_CATCHES_UP } from '../../run/measuring/bounds.js';
@@ -18,6 +19,7 @@ import { readableUnit } from '../../words/number.js';
 import { repetitionText } from './failed-run.js';
 import { type SkippedCheck, skippedText } from './open-checks.js';
 import type { Repetition } from './repeat-command.js';
+import { passedRunsText, toleranceHint, tooFewRunsNote } from './tolerance-text.js';
 
 export interface NamedRun extends MeasuredValues {
   /** Such as `client.balancer=pick-leader, replication 2` */
@@ -38,11 +40,9 @@ interface SkippedOutcome {
 }
 
 /** The outcome of an assertion that was not skipped. */
-export interface CheckedOutcome {
+export interface CheckedOutcome extends CellsJudgement<NamedRun> {
   readonly assertion: Assertion;
   readonly runs: number;
-  /** The worst first. */
-  readonly failed: readonly FailedRun<NamedRun>[];
   /** The verdict on the worst run, one paragraph per line; empty if none has failed, or if the verdict is left out. */
   readonly cause: string;
   /** For a pass: the lost work that may have helped it (analysis/judging/lost-work.ts). Empty or missing if there is none. */
@@ -89,20 +89,30 @@ export function outcomeLines(outcome: AssertionOutcome, { hasVerdict = true } = 
   const { assertion } = outcome;
   const name = assertionName(assertion);
   if ('skipped' in outcome) return [skippedText({ name, reason: outcome.skipped })];
-  const { runs, failed, cause, repetition, lostWork = '' } = outcome;
+  const { cells, failed, tolerated, cause, repetition, lostWork = '' } = outcome;
+  const note = tooFewRunsNote(assertion, cells);
   if (failed.length === 0) {
-    const where = runs === 1 ? '' : `, in ${runs === 2 ? 'both' : `all ${runs}`} runs`;
-    return [withNote(`passed: ${name}${where}`, lostWork)];
+    const worst = tolerated.length === 0 ? '' : `worst tolerated: ${findingText({ assertion, failed: tolerated })}`;
+    return [withNote(`passed: ${name}${runsText(outcome)}`, lostWork), worst, note].filter(Boolean);
   }
   const worstLines = failed.slice(0, MAX_NAMED).map((_, i) => findingText({ assertion, failed }, i));
   const omitted = failed.length - worstLines.length;
   return [
-    `failed: ${name}${runs === 1 ? '' : `, in ${failed.length} of ${runs} runs`}`,
+    `failed: ${name}${runsText(outcome)}`,
     ...worstLines,
     ...(omitted === 0 ? [] : [`and ${omitted} more`]),
+    ...[note, toleranceHint(assertion, outcome)].filter(Boolean),
     ...(hasVerdict && cause !== '' ? [...(failed.length > 1 ? ['The worst run:'] : []), ...cause.split('\n')] : []),
     ...(repetition === undefined ? [] : [repetitionText(repetition)]),
   ];
+}
+
+/** What follows the name of an assertion: `, in 2 of 5 runs`. Empty for a single run. */
+function runsText({ assertion, runs, cells, failed }: CheckedOutcome): string {
+  if (runs === 1) return '';
+  if (assertion.percentOfRuns !== undefined) return ` (${passedRunsText(cells)})`;
+  if (failed.length > 0) return `, in ${failed.length} of ${runs} runs`;
+  return `, in ${runs === 2 ? 'both' : `all ${runs}`} runs`;
 }
 
 /** Describes one of the runs that failed an assertion, by default the worst: `2.846 s in replication 31`. */
@@ -126,7 +136,7 @@ export function findingText(
   }
   if (finding.kind === 'not-checked') return `in ${run.name}: not checked, since ${finding.why}`;
   const { value, unit, isLowerBound, isThin } = finding.found;
-  if (unit === 'ratio' && text.endsWith('%')) return `${amountText(100 * value, '%')} in ${run.name}`;
+  if (unit === 'ratio' && withoutSuffix(text).endsWith('%')) return `${amountText(100 * value, '%')} in ${run.name}`;
   if (finding.found.hasOverloadedStream) return `over ${amountText(value, unit)} in ${run.name}: ${NEVER_CATCHES_UP}`;
   // A value is also a lower bound if it has too few samples (`isThin`), or if the run ended before the measured duration did.
   if (isLowerBound)
@@ -166,7 +176,7 @@ export function junitSuiteOf(
   for (const { name, reason } of unjudged) cases.push({ name, skipped: reason, failure: undefined });
   // A test's name must not depend on the run, so the note on a pass goes into the output.
   const notes = outcomes
-    .filter((outcome) => 'lostWork' in outcome && outcome.lostWork)
+    .filter((outcome) => 'lostWork' in outcome && (outcome.lostWork || outcome.assertion.percentOfRuns))
     .flatMap((each) => outcomeLines(each));
   return { name: scenario, cases, output: [...warnings.map((warning) => `warning: ${warning}`), ...notes].join('\n') };
 }

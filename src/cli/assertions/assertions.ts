@@ -22,16 +22,14 @@ import {
   type CellValues,
   drillNameOf,
   readAssertion,
+  withoutSuffix,
 } from '../../analysis/judging/assertions.js';
 import { type WrittenAssertion, writtenAssertions } from '../../analysis/judging/cell-assertions.js';
-import {
-  type FailedRun,
-  failedRuns,
-  missesUnanswered,
-  withoutAssertedRefusals,
-} from '../../analysis/judging/judgement.js';
+import { type FailedRun, missesUnanswered, withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
 import { lostWorkNote, withFailureBounds } from '../../analysis/judging/lost-work.js';
 import { warningsOfRuns, withoutDistantQuota } from '../../analysis/judging/projections.js';
+import { judgeCells, toleratedFailures } from '../../analysis/judging/tolerance.js';
+import type { SweepPlan } from '../../analysis/sweep/plan.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import type { Verdict } from '../../explain/verdict/answer.js';
 import type { SimulationJob } from '../../host/jobs/simulate.js';
@@ -95,6 +93,19 @@ const plainRunScope: Scope = (assertion) =>
 
 const REPLACED: OutOfScope = { reason: 'replaced by the expect of a case or an axis' };
 
+/** Such an assertion still accepts lost requests and refused operations in the shard's runs, as it will in `merge`. */
+const LEFT_TO_MERGE: OutOfScope = {
+  reason: 'it needs the runs of all shards, so etcdsim merge checks it',
+  hint: "merge checks only the scenario's assertions, so add it to expect in the scenario",
+};
+
+/** The scope of a sweep. A shard has only some runs of each cell, so it cannot check an assertion that tolerates failed runs. */
+export function sweepScope({ shard, replications }: SweepPlan): Scope {
+  const isLeftToMerge = (assertion: Assertion): boolean =>
+    shard !== undefined && shard.of > 1 && toleratedFailures(assertion, replications) > 0;
+  return (assertion) => plainRunScope(assertion) ?? (isLeftToMerge(assertion) ? LEFT_TO_MERGE : undefined);
+}
+
 type AssertedScenario = Pick<ValidScenario, 'scenario' | 'document' | 'described' | 'choices'>;
 
 interface Coverage {
@@ -155,9 +166,11 @@ function warnOfIdleRefusals(
   );
 }
 
-/** The assertions that the command can check. */
+/** The assertions that the command can check, or that it leaves to `merge`. */
 export function inScope(asked: readonly AskedAssertion[]): readonly Assertion[] {
-  return asked.filter(({ outOfScope }) => outOfScope === undefined).map(({ assertion }) => assertion);
+  return asked
+    .filter(({ outOfScope }) => outOfScope === undefined || outOfScope === LEFT_TO_MERGE)
+    .map(({ assertion }) => assertion);
 }
 
 function uncheckable({ text }: Assertion, { reason, hint }: OutOfScope): UsageError {
@@ -205,7 +218,10 @@ export async function checkAssertions(
     ({ metric }) => metric === OPERATIONS_REFUSED || metric === OPERATIONS_UNFINISHED,
   );
   const explainFailure: FailureExplainer = async ({ run, finding }, assertion) => {
-    const expect = new Set([...(run.failure ? [] : acceptances), assertion].map(({ text }) => text));
+    // The command for a drill also makes the earlier replications, among which a suffix might tolerate this one.
+    const expect = new Set(
+      run.failure ? [withoutSuffix(assertion.text)] : [...acceptances, assertion].map(({ text }) => text),
+    );
     const repetition = await run.repetition?.([...expect]);
     // If a run could not be checked, its finding says why, and the command that repeats it prints the verdict.
     const isExplained = finding.kind === 'not-checked' && repetition !== undefined;
@@ -256,9 +272,9 @@ async function checkAssertion(
   const runs = allRuns.filter((run) => run.failure === drillName && appliesTo(assertion, run));
 
   // `failed` has the worst run first.
-  const failed = failedRuns(assertion, runs);
-  const [worst] = failed;
-  if (worst !== undefined) return { assertion, runs: runs.length, failed, ...(await explainFailure(worst, assertion)) };
+  const judged = { assertion, runs: runs.length, ...judgeCells(assertion, runs, [...runs, ...missing]) };
+  const [worst] = judged.failed;
+  if (worst !== undefined) return { ...judged, ...(await explainFailure(worst, assertion)) };
 
   const { length: lacking } = missing.filter((run) => appliesTo(assertion, run));
   if (lacking > 0) {
@@ -267,12 +283,14 @@ async function checkAssertion(
   }
   if (runs.length === 0) return { assertion, skipped: 'its runs belong to other shards' };
 
-  // No run has failed. That proves nothing if the assertion depends on unanswered requests, and a run did not count them.
+  // No cell has failed. That proves nothing if the assertion depends on unanswered requests, and a run did not count them.
   if (runs.some((run) => missesUnanswered(assertion, run))) {
     if (isGiven) throw uncheckable(assertion, FROM_EARLIER_RELEASE);
     return { assertion, skipped: FROM_EARLIER_RELEASE.reason };
   }
-  return { assertion, runs: runs.length, failed, cause: '', lostWork: lostWorkNote([assertion], runs) };
+  const tolerated = new Set(judged.tolerated.map(({ run }) => run));
+  const passing = runs.filter((run) => !tolerated.has(run));
+  return { ...judged, cause: '', lostWork: lostWorkNote([assertion], passing) };
 }
 
 /** The verdict on a run, as `etcdsim run` prints it. */

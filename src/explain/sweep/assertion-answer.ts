@@ -7,8 +7,9 @@
 
 import { type Assertion, appliesTo } from '../../analysis/judging/assertions.js';
 import type { CellResult } from '../../analysis/judging/cell.js';
-import { failedRuns, missesUnanswered } from '../../analysis/judging/judgement.js';
+import { missesUnanswered } from '../../analysis/judging/judgement.js';
 import { lostWorkNote, withNote } from '../../analysis/judging/lost-work.js';
+import { judgeCells } from '../../analysis/judging/tolerance.js';
 import { groupBy } from '../../engine/index.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { startsOverQuota } from '../../scenario/resolve.js';
@@ -19,15 +20,11 @@ import { settingOf, type WordedAxis } from './axis-words.js';
 import { type Grid, longestNumericAxis } from './grid.js';
 import { numberOf } from './scatter.js';
 
-/** A cell passes if all its replications pass. */
+/** A cell passes unless more of its replications fail than an assertion tolerates. */
 interface JudgedCell {
   readonly cell: CellResult['cell'];
   readonly runs: readonly CellResult[];
   readonly passes: boolean;
-}
-
-function fails(assertion: Assertion, runs: readonly CellResult[]): boolean {
-  return failedRuns(assertion, runs).length > 0;
 }
 
 /** The metric to chart: that of the first assertion that fails, or else the first asserted metric that is not always 0. */
@@ -41,7 +38,8 @@ export function assertedMetric({
   const measured = assertions.filter(({ metric }) => cells.every(({ metrics }) => metric in metrics));
   // A count that is 0 everywhere makes no chart.
   const varies = ({ metric }: Assertion): boolean => cells.some(({ metrics }) => metrics[metric]!.value !== 0);
-  return (measured.find((assertion) => fails(assertion, cells)) ?? measured.find(varies))?.metric;
+  const fails = (assertion: Assertion): boolean => judgeCells(assertion, cells).failed.length > 0;
+  return (measured.find(fails) ?? measured.find(varies))?.metric;
 }
 
 /** Maximum number of cells, or lines of cells, to list. */
@@ -58,17 +56,20 @@ export function assertionAnswer(
   planned?: readonly Pick<CellResult, 'cell'>[],
 ): Headline | undefined {
   const isPartial = planned !== undefined && planned.length > grid.cells.length;
+  const failedBy = new Map(all.map((each) => [each, judgeCells(each, grid.cells, planned).failed]));
+  const fails = (assertion: Assertion): boolean => failedBy.get(assertion)!.length > 0;
+  const failedRuns = new Set([...failedBy.values()].flat().map(({ run }) => run));
   const isDecided = (each: Assertion) => !grid.cells.some((run) => missesUnanswered(each, run));
-  const assertions = all.filter((each) => isDecided(each) || fails(each, grid.cells));
+  const assertions = all.filter((each) => isDecided(each) || fails(each));
   // A cell without any assertion neither passes nor fails.
   const asserted = grid.cells.filter((run) => assertions.some((each) => appliesTo(each, run)));
   const judged = [...groupBy(asserted, ({ cell }) => JSON.stringify(cell)).values()].map(
-    (runs): JudgedCell => ({ cell: runs[0]!.cell, runs, passes: !assertions.some((each) => fails(each, runs)) }),
+    (runs): JudgedCell => ({ cell: runs[0]!.cell, runs, passes: !runs.some((run) => failedRuns.has(run)) }),
   );
   if ((judged.length < 2 || isPartial) && judged.every(({ passes }) => passes)) return undefined;
 
   // The sentence's subject is the assertions that fail somewhere, or else all of them.
-  const failing = assertions.filter((each) => fails(each, grid.cells));
+  const failing = assertions.filter(fails);
   const named = failing.length > 0 ? failing : assertions;
   // If cells have different assertions, none is named: a passing cell may lack the assertion that fails elsewhere.
   const differByCell = assertions.some(({ onlyIn }) => onlyIn !== undefined);

@@ -7,7 +7,7 @@
 
 import type { Assertion } from '../../analysis/judging/assertions.js';
 import type { CellResult } from '../../analysis/judging/cell.js';
-import { failedRuns } from '../../analysis/judging/judgement.js';
+import { judgeCells } from '../../analysis/judging/tolerance.js';
 import { estimateOf } from '../../analysis/statistics/estimate.js';
 import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.js';
 import { isLoadPart, isPreempted, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.js';
@@ -20,12 +20,13 @@ const FULL_DATABASE_NOTE = 'That will not help if the database is still full: it
 
 /** Undefined if no assertion fails. */
 export function failedGateAnswer(swept: SweptScenario): Headline | undefined {
-  const { cells, assertions = [] } = swept;
-  if (assertions.every((assertion) => failedRuns(assertion, cells).length === 0)) return undefined;
+  const { cells, assertions = [], planned } = swept;
+  const failedRuns = (assertion: Assertion) => judgeCells(assertion, cells, planned).failed;
+  if (assertions.every((assertion) => failedRuns(assertion).length === 0)) return undefined;
   // The grid may have its metric in kB or MB, but limits are in bytes.
-  const { answer, reason } = assertionAnswer({ ...analysisOf(swept).grid, cells }, assertions, swept.planned)!;
+  const { answer, reason } = assertionAnswer({ ...analysisOf(swept).grid, cells }, assertions, planned)!;
   const hints = assertions.flatMap((assertion) =>
-    failedRuns(assertion, cells)
+    failedRuns(assertion)
       .filter(({ finding }) => finding.kind === 'not-checked')
       .map(({ run }) => uncheckedHint(assertion, run)),
   );
