@@ -10,6 +10,8 @@ export interface Injection {
   readonly effect: FaultEffect;
   /** Which of its actions the fault takes, if it has several: `remove` or `add` for `change-members`. */
   readonly form?: string;
+  /** If the fault slows the member: how long it can hold up one step, such as an fsync. */
+  readonly stallUs?: number;
   readonly isClusterWide?: true;
   /** Set if the fault hits everything in the member's zone. `zone` is the zone's name, if it has one. */
   readonly isZoneWide?: true;

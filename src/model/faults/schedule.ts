@@ -208,6 +208,7 @@ export function injectionOf(fault: Fault, { index, members, target, options }: I
     member: target.name,
     effect: effectOf(fault, options),
     ...(fault.formOf && { form: fault.formOf(options) }),
+    ...(fault.stallUs && { stallUs: fault.stallUs(target, options) }),
     ...(fault.isClusterWide && { isClusterWide: true }),
     ...(peer !== undefined && { peer }),
   };

@@ -1,3 +1,4 @@
+import { meanUs } from '../../engine/index.js';
 import { fault } from './fault.js';
 
 export const slowDisk = fault({
@@ -13,6 +14,7 @@ export const slowDisk = fault({
     extra: { type: 'duration', default: '0ms', help: 'latency added to every fsync on top of that' },
   },
   effect: 'degraded',
+  stallUs: ({ config }, { factor, extraUs }) => Math.round(meanUs(config.disk.fsync) * factor + extraUs),
   endedBy: 'replacement',
   words: {
     noun: "{target}'s slow disk",

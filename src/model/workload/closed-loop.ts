@@ -27,6 +27,7 @@ export const closedLoop = syntheticWorkload({
   },
   isEndless: ({ count }) => count === 0,
   isClosedLoop: () => true,
+  callers: ({ clients }) => clients,
   existingKeys: existingKeySpace,
   newLoad(env, config) {
     const { programs } = env;
