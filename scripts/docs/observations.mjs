@@ -39,7 +39,8 @@ const MEANINGS = {
     'A leader that was paused, or deposed during a write, is revoking these leases without checking for a quorum.',
   'lease-started': 'A new leader restarted a lease with `givenSec` of its `ttlSec` left.',
 
-  'message-sent': 'The member sent the message, or tried to.',
+  'message-sent':
+    'The member sent the message, or tried to. Raft created it at `queuedUs`, while processing the message `causeId`, if any.',
   'message-received': 'The member began to process the message, which had arrived at `arrivedUs`.',
   'message-dropped': 'The message from `member` was lost.',
 
@@ -51,10 +52,14 @@ const MEANINGS = {
   'program-panicked': 'A balancer crashed its client program.',
 
   'request-issued': 'A client issued a request.',
-  'request-sent': 'The balancer chose a member, and the request was sent to it.',
+  'request-sent':
+    'The balancer chose a member, and the request was sent to it. `isHedge` marks an extra copy of a read.',
+  'request-attempt-failed': 'The client got an error for its attempt at this member, and may try again.',
   'request-received': 'The request reached the member, and is waiting for the CPU.',
   'request-begun': 'The member began to process the request.',
   'request-proposed': 'The member proposed the write to Raft. The log entry has the same `sequence`.',
+  'request-round-begun': 'The member began the ReadIndex round that serves the read.',
+  'request-confirmed': 'That round got its read index. The read waits until the entry at `index` is applied.',
   'request-executed': 'The member applied the write, or read the data, and is about to respond.',
   'request-ended': 'The client received the response, or gave up.',
 

@@ -94,19 +94,25 @@ export type ServerStage =
   | { readonly kind: 'request-received' }
   | { readonly kind: 'request-begun' }
   | { readonly kind: 'request-proposed'; readonly sequence: number }
+  /** The ReadIndex round that serves a linearizable read has begun, after any earlier round. */
+  | { readonly kind: 'request-round-begun' }
+  /** That round has its read index. The read is served once the member has applied the entry at `index`. */
+  | { readonly kind: 'request-confirmed'; readonly index: number }
   /** The response is ready: the write was applied, or the read was served. */
   | { readonly kind: 'request-executed' };
 
 /**
  * The stages of a unary call, from its client to the member and back. `id` is the same for all of them.
  *
- * A retried call is sent several times. To follow its proposal through Raft, look for the log entry with the `member` and
+ * A retried or hedged call is sent several times. To follow its proposal through Raft, look for the log entry with the `member` and
  * `sequence` of `request-proposed`.
  */
 export type RequestEvent = { readonly atUs: number; readonly id: number } & (
   | { readonly kind: 'request-issued'; readonly client: string; readonly request: Request }
   /** The client's policy has picked a member; until then the call waited for a connection. */
-  | { readonly kind: 'request-sent'; readonly to: string }
+  | { readonly kind: 'request-sent'; readonly to: string; readonly isHedge?: true }
+  /** The client has got an error for its attempt at `member`. The call may go on with another attempt. */
+  | { readonly kind: 'request-attempt-failed'; readonly member: string; readonly error: string }
   | ({ readonly member: string } & ServerStage)
   | { readonly kind: 'request-ended'; readonly outcome: Outcome }
 );

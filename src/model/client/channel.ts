@@ -54,7 +54,7 @@ export interface ChannelCall {
   readonly used?: string[];
   /** The channel notes here where it has sent the call. */
   readonly route?: CallRoute | undefined;
-  /** Set for the extra copies of a hedged call, which are not listed among its attempts. */
+  /** Set for the extra copies of a hedged call, which `route` does not list among its attempts. */
   readonly isHedge?: boolean;
 }
 
@@ -168,15 +168,19 @@ export class Channel {
         attempt.placed = placed;
         if (route !== undefined) route.sentTo = subconnection.endpoint;
         if (!isHedge) route?.entry?.attempted(subconnection.endpoint);
-        if (trace !== undefined) this.parts.requests?.sent(trace, subconnection.endpoint);
+        let ended = done;
+        if (trace !== undefined && this.parts.requests !== undefined) {
+          this.parts.requests.sent(trace, subconnection.endpoint, isHedge);
+          ended = this.parts.requests.publishingFailure(trace, subconnection.endpoint, done);
+        }
         // A proxy moves a read by failing it, so that the client retries. clientv3 does not retry a streamed range.
         const isMovable = this.parts.isProxy && request.kind === 'range' && !request.streamed;
-        if (isMovable) this.ranges.set(attempt, done);
+        if (isMovable) this.ranges.set(attempt, ended);
         subconnection.call({ kind: 'call', id, request, deadlineUs, trace }, (outcome) => {
           if (isMovable) this.ranges.delete(attempt);
           attempt.placed = undefined;
           reportToPicker(placed, outcome);
-          done(outcome);
+          ended(outcome);
         });
       },
       refuse: done,

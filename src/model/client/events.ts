@@ -76,8 +76,18 @@ export class RequestTrace {
     return id;
   }
 
-  sent(id: number, to: string): void {
-    this.publish({ atUs: this.clock.nowUs, id, kind: 'request-sent', to });
+  sent(id: number, to: string, isHedge = false): void {
+    this.publish({ atUs: this.clock.nowUs, id, kind: 'request-sent', to, ...(isHedge && { isHedge }) });
+  }
+
+  /** Wraps the callback of an attempt at `member`, so that an error is published first. */
+  publishingFailure(id: number, member: string, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
+    return (outcome) => {
+      const atUs = this.clock.nowUs;
+      if (outcome.kind === 'error')
+        this.publish({ atUs, id, kind: 'request-attempt-failed', member, error: outcome.text });
+      done(outcome);
+    };
   }
 
   ended(id: number, outcome: Outcome): void {

@@ -24,7 +24,7 @@ export interface HedgedCallParts {
  * Source: gRPC proposal A6, "Hedging Policy". clientv3 does not hedge.
  *
  * Model: hedged reads are not throttled, and servers cannot push back on them, so they add their full load even to an overloaded
- * cluster. When etcdsim breaks a hedged request down into stages, it shows the stages of the first copy.
+ * cluster.
  */
 export class HedgedCall {
   private readonly parts: HedgedCallParts;
@@ -60,7 +60,7 @@ export class HedgedCall {
     const attempt: Attempt = { placed: undefined };
     // The channel may refuse the copy before `call` returns.
     this.inFlight.add(attempt);
-    const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used, route, isHedge };
+    const copy = { request, deadlineUs, trace, used: this.used, route, isHedge };
     channel.call(copy, (outcome) => this.ended(attempt, outcome, isHedge), attempt);
   };
 

@@ -1,8 +1,9 @@
 /*
- * Traces Raft messages for the observers of a run. A delivered message passes through `sent`, `carried`, `written`, `arrived`
- * and `received`, in this order; `carried` and `written` may be skipped. Messages are told apart by object identity.
+ * Traces Raft messages for the observers of a run. A delivered message passes through `queued`, `sent`, `carried`, `written`,
+ * `arrived` and `received`, in this order; `carried` and `written` may be skipped. Messages are told apart by object identity.
  */
 
+import type { Raft } from '../raft/raft.js';
 import type { MemberId, Message } from '../raft/types.js';
 import type { DropReason, MessageEvent } from './events.js';
 
@@ -13,16 +14,21 @@ export interface MessageLogParts {
   readonly names: readonly string[];
 }
 
-/** What is known of a message that was sent. */
+/** What is known of a message that Raft has created. */
 interface Journey {
-  /** Counts messages from 1 on. */
-  readonly id: number;
+  /** Counts the sent messages from 1 on; `UNSENT` until then. */
+  id: number;
   readonly by: MemberId;
+  readonly queuedUs: number;
+  /** The id of the message that the sender's Raft was processing when it created this one. */
+  readonly causeId: number | undefined;
   writtenUs: number | undefined;
   arrivedUs: number | undefined;
   /** The messages that are in flight on the same connection. */
   carrier: Set<Message> | undefined;
 }
+
+const UNSENT = 0;
 
 /**
  * Follows each raft message of a cluster from the sender's raft to the receiver's, and publishes what happens to it.
@@ -34,6 +40,8 @@ export class MessageLog {
   /** All facts about a message are in this one map, since each additional map would cost a tenth of a run's time. */
   private readonly journeys = new WeakMap<Message, Journey>();
   private nextId = 1;
+  /** The id of the message that a member's Raft is processing. */
+  private steppedId: number | undefined = undefined;
   /** The messages in flight on each connection. */
   private readonly inFlight = new Map<object, Set<Message>>();
 
@@ -41,13 +49,29 @@ export class MessageLog {
     this.parts = parts;
   }
 
-  /** @param by the member that sends it; a forwarded message still names its first sender */
-  sent(message: Message, by: MemberId): void {
-    const id = this.nextId++;
-    this.journeys.set(message, { id, by, writtenUs: undefined, arrivedUs: undefined, carrier: undefined });
+  /** A member's Raft has finished a step. Notes when and why it created its newest outgoing messages. */
+  queued({ id, messages, messagesAfterAppend }: Raft): void {
+    for (const queue of [messages, messagesAfterAppend]) {
+      for (let i = queue.length - 1; i >= 0 && this.journeys.get(queue[i]!)?.id !== UNSENT; i--) {
+        this.journeys.set(queue[i]!, this.newJourney(id));
+      }
+    }
+    this.steppedId = undefined;
+  }
+
+  /**
+   * @param by the member that sends it; a forwarded message still names its first sender
+   * @param original the message that Raft has queued, of which `message` may be a copy
+   */
+  sent(message: Message, by: MemberId, original = message): void {
+    const known = this.journeys.get(original);
+    const journey = known?.id === UNSENT ? known : this.newJourney(by);
+    journey.id = this.nextId++;
+    if (journey !== known || message !== original) this.journeys.set(message, journey);
+    const { id, queuedUs, causeId } = journey;
     const atUs = this.parts.clock.nowUs;
     const to = this.nameOf(message.to);
-    this.parts.publish({ atUs, member: this.nameOf(by), id, message, kind: 'message-sent', to });
+    this.parts.publish({ atUs, member: this.nameOf(by), id, message, kind: 'message-sent', to, queuedUs, causeId });
   }
 
   dropped(message: Message, reason: DropReason): void {
@@ -90,6 +114,7 @@ export class MessageLog {
   received(message: Message): void {
     const { id, by, writtenUs, arrivedUs = this.parts.clock.nowUs } = this.journeys.get(message)!;
     const atUs = this.parts.clock.nowUs;
+    this.steppedId = id;
     const [member, from] = [this.nameOf(message.to), this.nameOf(by)];
     this.parts.publish({ atUs, member, id, message, kind: 'message-received', from, writtenUs, arrivedUs });
   }
@@ -102,6 +127,11 @@ export class MessageLog {
       this.journeys.get(message)!.carrier = undefined;
       this.dropped(message, 'connection-lost');
     }
+  }
+
+  private newJourney(by: MemberId): Journey {
+    const [queuedUs, causeId] = [this.parts.clock.nowUs, this.steppedId];
+    return { id: UNSENT, by, queuedUs, causeId, writtenUs: undefined, arrivedUs: undefined, carrier: undefined };
   }
 
   private nameOf(id: MemberId): string {
