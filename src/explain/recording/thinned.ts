@@ -16,8 +16,8 @@ const MAX_STEPS = 10_000;
 const DOWNSAMPLED_FIELDS = ['stored', 'committed', 'applied', 'cpu'] as const;
 
 /**
- * Keeps all moments. Keeps messages, disk writes and election timers only around the moments, the start and the slowest
- * request.
+ * Keeps all moments. Keeps messages, disk writes, election timers and every change of a log index only around the moments, the start
+ * and the slowest request.
  *
  * @param factor one in this many successful requests is kept; failed requests are all kept
  */
@@ -31,24 +31,57 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
   if (slowest >= 0) spans.push([issuedUs[slowest]!, Math.min(endedUs[slowest]!, issuedUs[slowest]! + AROUND_US)]);
   const isEventful = inSpans(spans);
   const stepUs = ((endUs - startUs) * factor) / MAX_STEPS;
+  const keptRequests = keptRows(issuedUs, (row) => isSampled(row, factor) || error[row] !== -1 || row === slowest);
+  const keptMessages = keptRows(messages.columns.sentUs, (row) => isEventful(messages.columns.sentUs[row]!));
+  const otherAttempts = filterRows(requests.otherAttempts, (i) => keptRequests.has(requests.otherAttempts.request[i]!));
   return {
     ...recording,
     isThinned: true,
     states: states.map((state): MemberStates => {
-      const downsampled = DOWNSAMPLED_FIELDS.map((field) => [field, thinnedSeries(state[field], stepUs)] as const);
+      const downsampled = DOWNSAMPLED_FIELDS.map(
+        (field) => [field, thinnedSeries(state[field], stepUs, isEventful)] as const,
+      );
       return { ...state, ...Object.fromEntries(downsampled), timerEnd: timerDuring(state.timerEnd, isEventful) };
     }),
     requests: {
       ...requests,
       eachStandsFor: factor,
-      columns: filterRows(requests.columns, (row) => isSampled(row, factor) || error[row] !== -1 || row === slowest),
+      columns: renumbered(
+        filterRows(requests.columns, (row) => keptRequests.has(row)),
+        'proposal',
+        keptMessages,
+      ),
+      otherAttempts: renumbered(renumbered(otherAttempts, 'proposal', keptMessages), 'request', keptRequests),
     },
     messages: {
       ...messages,
-      columns: filterRows(messages.columns, (row) => isEventful(messages.columns.sentUs[row]!)),
+      columns: renumbered(
+        filterRows(messages.columns, (row) => keptMessages.has(row)),
+        'cause',
+        keptMessages,
+      ),
     },
     disks: filterRows(disks, (row) => isEventful(disks.endedUs[row]!)),
   };
+}
+
+/** Maps each row that is kept to its new number. */
+function keptRows(column: Float64Array, isKept: (row: number) => boolean): ReadonlyMap<number, number> {
+  return new Map(
+    column
+      .keys()
+      .filter(isKept)
+      .map((row, i) => [row, i]),
+  );
+}
+
+/** Updates a column that refers to the rows of a thinned table. A reference to a dropped row becomes NaN. */
+function renumbered<Name extends string>(
+  table: Columns<Name>,
+  name: NoInfer<Name>,
+  kept: ReadonlyMap<number, number>,
+): Columns<Name> {
+  return { ...table, [name]: table[name].map((row) => kept.get(row) ?? Number.NaN) };
 }
 
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
@@ -76,12 +109,12 @@ function inSpans(spans: readonly Span[]): (atUs: number) => boolean {
   return (atUs) => joined.some(([fromUs, toUs]) => fromUs <= atUs && atUs <= toUs);
 }
 
-/** Drops the changes that follow the previous kept change by less than `minGapUs`. The final change is always kept. */
-function thinnedSeries(series: ChangeSeries, minGapUs: number): ChangeSeries {
+/** Drops uneventful changes that follow the previous kept change by less than `minGapUs`. The final change is always kept. */
+function thinnedSeries(series: ChangeSeries, minGapUs: number, isEventful: (atUs: number) => boolean): ChangeSeries {
   let lastUs = Number.NEGATIVE_INFINITY;
   return filterRows(series, (row) => {
     const atUs = series.atUs[row]!;
-    if (atUs - lastUs < minGapUs && row < series.atUs.length - 1) return false;
+    if (atUs - lastUs < minGapUs && row < series.atUs.length - 1 && !isEventful(atUs)) return false;
     lastUs = atUs;
     return true;
   });

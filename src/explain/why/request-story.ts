@@ -1,44 +1,57 @@
 /*
- * Explains one request of a recorded run: a waterfall of its *stages* (such as forwarding or the WAL write), and why it was
- * slow or failed. It is compared with the median request of its *route*: the successful requests of the same kind that also
- * went through the leader, or also through a follower, in the same run without faults. `say` has the sentence templates.
+ * Explains one request of a recorded run: a waterfall of what each of its attempts waited for (waits.ts), and a sentence that
+ * restates the largest rows. It is compared with the median request of its *route*: the successful requests of the same kind that
+ * also went through the leader, or also through a follower, in the same run without faults. `say` has the sentence templates.
  */
 
-import { sum } from 'd3-array';
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
+import { greatest, groups, rollup, sum } from 'd3-array';
+import type { Attempt } from '../../run/recording/attempts.js';
+import type { Recording } from '../../run/recording/recording.js';
+import { durationText } from '../../words/duration.js';
 import { sentences } from '../../words/list.js';
 import * as say from '../words/why-words.js';
-import { disabledVotersAt } from './blocked-writes.js';
-import { whyLong, whyUnanswered } from './held-up.js';
 import { nounOfRequest } from './request-noun.js';
 import { isThroughLeader, type Route, type UsualRun } from './routes.js';
-import { type Wait, type WaitName, waitsOf } from './waits.js';
+import { isLost, type Wait } from './wait-chain.js';
+import { messageNoun, waitText } from './wait-text.js';
+import { followAttempts } from './waits.js';
 
-/** One line of a waterfall. */
-interface StageRow extends Wait {
+/** One line of a waterfall: all waits of an attempt for the same thing. */
+export interface WaitRow {
   readonly text: string;
-  /** How long a normal request of the same kind spends on this, µs. */
-  readonly usualUs: number;
-  /** Whether this is why the request took longer than others. */
-  readonly isUnusual: boolean;
+  readonly waits: readonly Wait[];
+  readonly us: number;
+  /** How long a normal request waits for the like, at any member; undefined if that is not known. */
+  readonly usualUs: number | undefined;
+  /** Whether the sentence restates it. */
+  readonly isLargest: boolean;
+}
+
+interface AttemptRows {
+  /** `Attempt 2, a hedge, sent to m1 after 20 ms: succeeded`; undefined if the request had only one attempt. */
+  readonly heading: string | undefined;
+  readonly rows: readonly WaitRow[];
 }
 
 /** Why a request took as long as it did, beside a normal one. */
-interface RequestStory {
+export interface RequestStory {
   /** `A write through m2 took 1.4 s.` */
   readonly title: string;
   readonly reason: string;
-  /** Stages that take next to no time are left out. */
-  readonly rows: readonly StageRow[];
+  /** Their rows add up to `tookUs`. */
+  readonly attempts: readonly AttemptRows[];
   readonly issuedUs: number;
   readonly tookUs: number;
   /** The median latency of the route that the request is compared with; undefined if no request of its kind succeeded. */
   readonly usualUs: number | undefined;
 }
 
-/** Stages shorter than this share of the wait are not shown. */
-const MIN_STAGE_RATIO = 0.01;
+/** Waits that add up to less than this share of the latency share one row. */
+const MIN_ROW_RATIO = 0.01;
+const SHORT_WAITS = 'shorter waits';
+/** The sentence restates the largest rows until they make up this share of the latency, but no more than `MAX_RESTATED`. */
+const RESTATED_RATIO = 0.8;
+const MAX_RESTATED = 3;
 /** A request counts as slow at this multiple of the usual latency. */
 const SLOW_FACTOR = 1.25;
 
@@ -49,45 +62,52 @@ const SLOW_FACTOR = 1.25;
  * @param usual undefined if it is not known what is normal
  */
 export function requestStory(recording: Recording, row: number, usual: UsualRun | undefined): RequestStory {
-  const { requests, members } = recording;
-  const { columns, kinds } = requests;
-  const kind = kinds[columns.kind[row]!]!;
-  const throughLeader = isThroughLeader(recording, row);
-  const route = usual && usualRoute(usual.routes, { kind, isThroughLeader: throughLeader });
-  const stages = waitsOf(recording, row);
-  const typicalStages = route === undefined ? [] : waitsOf(usual!.recording, route.typicalRow);
-  const usualUsOf = (name: WaitName): number => totalUs(typicalStages.filter((stage) => stage.name === name));
-  const issuedUs = columns.issuedUs[row]!;
-  const tookUs = totalUs(stages);
-  const mostDelayed = [...stages].sort((a, b) => excessUs(b, usualUsOf) - excessUs(a, usualUsOf))[0]!;
-  const isSlow = route === undefined || tookUs > SLOW_FACTOR * route.medianUs;
-  const member = members[columns.member[row]!];
+  const { columns, kinds, errors } = recording.requests;
+  const followed = followAttempts(recording, row);
+  const attempts = followed.flatMap(({ attempt }) => attempt ?? []);
+  const waits = followed.flatMap((each) => each.waits);
+  const tookUs = totalUs(waits);
   const noun = nounOfRequest(recording, row);
   const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
-  const answeredText = (): string => {
-    if (!isSlow) return say.isNormal(noun, route.isThroughLeader);
-    const stage = say.stageTook(
-      stageText(mostDelayed, members),
-      totalUs([mostDelayed]),
-      route && usualUsOf(mostDelayed.name),
-    );
-    return whyLong(recording, row, mostDelayed, stage);
-  };
+
+  // Compare with a normal request.
+  const way = { kind: kinds[columns.kind[row]!]!, isThroughLeader: isThroughLeader(recording, row) };
+  const route = usual && usualRoute(usual.routes, way);
+  const typicalWaits = route && followAttempts(usual!.recording, route.typicalRow).flatMap((each) => each.waits);
+  const usualUsBySort = typicalWaits && rollup(typicalWaits, totalUs, (wait) => sortOf(usual!.recording, wait));
+  const isNormal = outcome === 'answered' && route !== undefined && tookUs <= SLOW_FACTOR * route.medianUs;
+
+  // Make the rows.
+  const usByText = rollup(waits, totalUs, (wait) => waitText(recording, wait));
+  const largest = isNormal ? [] : largestOf(usByText, tookUs);
+  const isShort = (text: string): boolean =>
+    usByText.get(text)! < MIN_ROW_RATIO * tookUs && !largest.some((each) => each.text === text);
+  const rowsOf = (own: readonly Wait[]): readonly WaitRow[] =>
+    groups(own, (wait) => (isShort(waitText(recording, wait)) ? SHORT_WAITS : waitText(recording, wait)))
+      .map(([text, alike]) => ({
+        text,
+        waits: alike,
+        us: totalUs(alike),
+        usualUs: text === SHORT_WAITS ? undefined : usualUsBySort?.get(sortOf(recording, alike[0]!)),
+        isLargest: largest.some((each) => each.text === text),
+      }))
+      .sort((a, b) => placeOf(a) - placeOf(b));
+
+  const isProposalLost = waits.some(({ name, message }) => name === 'message' && isLostProposal(recording, message!));
   return {
-    title: say.title(noun, member, outcome, tookUs),
-    reason:
-      outcome === 'answered'
-        ? answeredText()
-        : sentences(failureText(recording, row), outcome === 'waiting' ? say.stillWaiting() : ''),
-    rows: stages
-      .filter((stage) => totalUs([stage]) >= MIN_STAGE_RATIO * tookUs)
-      .map((stage) => ({
-        ...stage,
-        text: stageText(stage, members),
-        usualUs: usualUsOf(stage.name),
-        isUnusual: route !== undefined && isSlow && stage === mostDelayed,
-      })),
-    issuedUs,
+    title: say.title(noun, recording.members[columns.member[row]!], outcome, tookUs),
+    reason: sentences(
+      attemptsText(recording, attempts, outcome === 'answered'),
+      isNormal ? say.isNormal(noun, route.isThroughLeader) : largest.length > 0 ? say.waitedFor(largest) : '',
+      isProposalLost ? say.proposalNotRepeated() : '',
+      outcome === 'failed' ? say.endedWith(errors[columns.error[row]!]!) : '',
+      outcome === 'waiting' ? say.stillWaiting() : '',
+    ),
+    attempts: followed.map((each, i) => ({
+      heading: attempts.length > 1 ? `Attempt ${i + 1}${attemptText(recording, row, attempts[i]!)}` : undefined,
+      rows: rowsOf(each.waits),
+    })),
+    issuedUs: columns.issuedUs[row]!,
     tookUs,
     usualUs: route?.medianUs,
   };
@@ -99,94 +119,50 @@ function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThrou
   return known.find(({ isThroughLeader }) => isThroughLeader === way.isThroughLeader) ?? known[0];
 }
 
-/** Why a request failed or got no response; undefined if it is still in flight and no cause was recorded. */
-function failureText(recording: Recording, row: number): string | undefined {
-  const { requests, members, states } = recording;
-  const { member, receivedUs, begunUs, proposedUs, error, endedUs } = requests.columns;
-  const name = members[member[row]!];
-  if (name === undefined) return say.foundNoMember();
-  const ending = Number.isNaN(endedUs[row]!) ? undefined : say.endedWith(requests.errors[error[row]!]!);
-  const leader = ending === undefined ? undefined : forwardedTo(recording, row);
-  const roleOf = (index: number, atUs: number) => ROLES[valueAt(states[index]!.role, atUs)];
-  // A leader that still leads when the client gives up may only be slow.
-  const isGone = (index: number): boolean =>
-    roleOf(index, endedUs[row]!) !== 'leader' ||
-    valueAt(states[index]!.term, endedUs[row]!) !== valueAt(states[index]!.term, proposedUs[row]!) ||
-    disabledVotersAt(recording, (proposedUs[row]! + endedUs[row]!) / 2).includes(members[index]!) ||
-    disabledVotersAt(recording, proposedUs[row]!).includes(members[index]!);
-  if (leader !== undefined && isGone(leader) && !disabledVotersAt(recording, proposedUs[row]!).includes(name)) {
-    return say.passedOn(name, members[leader]!, roleOf(leader, proposedUs[row]!) === 'down');
+/** A key that is equal for waits that differ only in their members. */
+function sortOf(recording: Recording, { name, message }: Wait): string {
+  return name === 'message' ? messageNoun(recording, message!) : name;
+}
+
+function largestOf(usByText: ReadonlyMap<string, number>, tookUs: number): readonly Pick<WaitRow, 'text' | 'us'>[] {
+  const largest: Pick<WaitRow, 'text' | 'us'>[] = [];
+  for (const [text, us] of [...usByText].sort((a, b) => b[1] - a[1]).slice(0, MAX_RESTATED)) {
+    if (sum(largest, (each) => each.us) < RESTATED_RATIO * tookUs) largest.push({ text, us });
   }
-  const isIgnored = !Number.isNaN(receivedUs[row]!) && Number.isNaN(begunUs[row]!);
-  return whyUnanswered(recording, row) ?? (isIgnored ? say.neverBegun(name) : ending);
+  return largest;
 }
 
-/** The member that a follower passed a write on to, if it had not become an entry by the time that its client gave up. */
-function forwardedTo({ states, requests }: Recording, row: number): number | undefined {
-  const { member, proposedUs, endedUs, entry } = requests.columns;
-  const receiver = member[row]!;
-  if (Number.isNaN(proposedUs[row]!)) return undefined;
-  // A proposal that is queued in a connection may arrive after the client has timed out.
-  const untilUs = Number.isNaN(endedUs[row]!) ? Number.POSITIVE_INFINITY : endedUs[row]!;
-  // If its own member died, the client learned of that and did not wait for the leader.
-  if (ROLES[valueAt(states[receiver]!.role, untilUs)] === 'down') return undefined;
-  if (states.some(({ stored }) => valueAt(stored, untilUs) >= entry[row]!)) return undefined;
-  const to = valueAt(states[receiver]!.leader, proposedUs[row]!, -1);
-  return to === -1 || to === receiver ? undefined : to;
+/** Rows are in the order of their longest waits. */
+function placeOf({ text, waits }: WaitRow): number {
+  return text === SHORT_WAITS ? Number.MAX_VALUE : greatest(waits, (wait) => totalUs([wait]))!.fromUs;
 }
 
-function excessUs(stage: Wait, usualUsOf: (name: WaitName) => number): number {
-  return totalUs([stage]) - usualUsOf(stage.name);
+function isLostProposal(recording: Recording, row: number): boolean {
+  const { columns, types } = recording.messages;
+  return types[columns.type[row]!] === 'MsgProp' && isLost(recording, row);
 }
 
-function totalUs(stages: readonly Wait[]): number {
-  return sum(stages, ({ fromUs, toUs }) => toUs - fromUs);
+/** Says that the client hedged or retried; empty if it did neither. */
+function attemptsText({ members }: Recording, attempts: readonly Attempt[], isAnswered: boolean): string {
+  const [first, ...others] = attempts;
+  if (first === undefined || others.length === 0) return '';
+  if (first.failedUs <= others[0]!.sentUs || others.some(({ isHedge }) => isHedge === 0))
+    return say.retried(attempts.length);
+  const responder = isAnswered ? members[attempts.find(({ isDeciding }) => isDeciding)!.member] : undefined;
+  const asked = [...new Set(others.map(({ member }) => members[member]!))];
+  return say.hedged(members[first.member]!, others[0]!.sentUs - first.sentUs, asked, responder);
 }
 
-/** A stage as a noun phrase, which serves both as a label and as the subject of "... took 15 ms". */
-function stageText({ name, member }: Wait, members: readonly string[]): string {
-  const who = member === undefined ? 'the client' : members[member]!;
-  switch (name) {
-    case 'client':
-      return 'waiting for a connection';
-    case 'retry':
-      return 'retrying';
-    case 'unreceived':
-      return `an attempt that never reached ${who}`;
-    case 'dead-leader':
-      return `waiting in vain for the leader ${who}`;
-    case 'stopped':
-      return `waiting while ${who} did not run`;
-    case 'request':
-      return `sending the request to ${who}`;
-    case 'queue':
-      return `waiting for ${who}'s CPU`;
-    case 'round':
-      return 'waiting for earlier reads';
-    case 'forward':
-      return `forwarding it to ${who}`;
-    case 'election':
-      return 'waiting for a new leader';
-    case 'held':
-    case 'prepare':
-      return `waiting at ${who}`;
-    case 'copy':
-      return `replicating it to ${who}`;
-    case 'disk':
-      return `writing it to ${who}'s WAL`;
-    case 'ask':
-      return `the leader's heartbeat to ${who}`;
-    case 'confirm':
-      return `the acknowledgement to ${who}`;
-    case 'commit':
-      return `waiting for a quorum at ${who}`;
-    case 'tell':
-      return `the leader's confirmation to ${who}`;
-    case 'execute':
-      return `executing it at ${who}`;
-    case 'answer':
-      return 'the response to the client';
-    case 'nothing':
-      return 'waiting without a response';
-  }
+/** `, a hedge, sent to m1 after 20 ms: succeeded` */
+function attemptText({ requests, members }: Recording, row: number, attempt: Attempt): string {
+  const { issuedUs, error } = requests.columns;
+  const afterUs = attempt.sentUs - issuedUs[row]!;
+  const sent = `${attempt.isHedge ? ', a hedge' : ''}, sent to ${members[attempt.member]}${afterUs > 0 ? ` after ${durationText(afterUs)}` : ''}`;
+  if (attempt.failure >= 0) return `${sent}: "${requests.errors[attempt.failure]}"`;
+  if (error[row] !== -1) return `${sent}: no response`;
+  return `${sent}: ${attempt.isDeciding ? 'succeeded' : 'cancelled'}`;
+}
+
+function totalUs(waits: readonly Wait[]): number {
+  return sum(waits, ({ fromUs, toUs }) => toUs - fromUs);
 }

@@ -1,10 +1,7 @@
-/* Sentence templates that explain why a request ("it") was slow or failed. */
+/* Sentence templates that say what a request ("it") waited for. */
 
 import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { timesText } from '../../words/number.js';
-import { missingClause } from './damage-words.js';
-import { type NamedFault, wordsOfFault } from './fault-words.js';
+import { listed } from '../../words/list.js';
 
 export type RequestState = 'answered' | 'failed' | 'waiting';
 
@@ -22,73 +19,31 @@ export function isNormal(noun: string, isThroughLeader: boolean): string {
   return `That is normal for a ${noun} through ${isThroughLeader ? 'the leader' : 'a follower'}.`;
 }
 
-/**
- * @param stage `waiting at m1`
- * @param usualUs undefined if it is not known what is normal
- */
-export function stageTook(stage: string, tookUs: number, usualUs: number | undefined): string {
-  const took = `${capital(stage)} took ${durationText(tookUs)}`;
-  if (usualUs === undefined) return `${took}.`;
-  return usualUs < 500 ? `${took}. Normally there is no such wait.` : `${took} instead of ${durationText(usualUs)}.`;
+/** `It waited 640 ms for m2's disk and 230 ms for a new leader.` */
+export function waitedFor(waits: readonly { readonly text: string; readonly us: number }[]): string {
+  const parts = waits.map(({ text, us }) => `${durationText(us)} for ${text}`);
+  // A part with a relative clause needs a comma at its end.
+  const hasClause = parts.slice(0, -1).some((part) => part.includes(','));
+  return `It waited ${hasClause ? `${parts.slice(0, -1).join(', ')}, and ${parts.at(-1)}` : listed(parts)}.`;
 }
 
-export function waitedWhile(stage: string, fault: NamedFault): string {
-  return `${stage} In that time, ${wordsOfFault(fault).lasted}.`;
+/** @param responder undefined if no attempt succeeded */
+export function hedged(
+  first: string,
+  afterUs: number,
+  others: readonly string[],
+  responder: string | undefined,
+): string {
+  const asked = `${first} had not responded after ${durationText(afterUs)}, so the client also asked ${listed(others)}.`;
+  return responder === undefined ? asked : `${asked} The response came from ${responder}.`;
 }
 
-export function foundNoMember(): string {
-  return 'The client found no member that it could ask.';
+export function retried(attempts: number): string {
+  return `The client made ${attempts} attempts.`;
 }
 
-export function neverReached(member: string, fault: NamedFault | undefined): string {
-  return `It never reached ${member}${fault === undefined ? '' : `: ${wordsOfFault(fault).lasted}`}.`;
-}
-
-export function oldConnection(fault: NamedFault): string {
-  return `It never reached ${fault.member}: its connection was from before ${wordsOfFault(fault).past}.`;
-}
-
-export function neverBegun(member: string): string {
-  return `${member} received it, but never began to work on it.`;
-}
-
-export function passedOn(member: string, leader: string, wasDown: boolean): string {
-  const fate = wasDown ? 'which was dead' : 'where it got lost';
-  return `${member} passed it on to ${leader}, ${fate}. etcd does not send it again, so the client waited until it gave up.`;
-}
-
-export function wasCutOff(member: string, isRead: boolean): string {
-  const could = isRead ? 'confirm its read index' : 'get a quorum to store it';
-  return `${member} was partitioned from its peers, so it could not ${could}.`;
-}
-
-export function stoppedBefore(fault: NamedFault): string {
-  return `${wordsOfFault(fault).past} before it could respond.`;
-}
-
-export function waitedForMajority(member: string, missing: number, all: number): string {
-  return `${member} waited for a majority, but ${missingClause(missing, all)}.`;
-}
-
-export function answerLost(member: string): string {
-  return `${member} did it, but the response never reached the client.`;
-}
-
-export function waitedForDisk(member: string, us: number): string {
-  return `${member} waited ${durationText(us)} for its disk.`;
-}
-
-export function hadNoLeader(member: string, us: number): string {
-  return `${member} had no leader for ${durationText(us)}.`;
-}
-
-/** @param what `heartbeat`, `MsgApp` */
-export function messageLost(sender: string, what: string, times: number): string {
-  return `${sender}'s ${what} got lost${times === 1 ? '' : ` ${timesText(times)}`} and had to be sent again.`;
-}
-
-export function messageLate(from: string, to: string, us: number): string {
-  return `A message from ${from} to ${to} took ${durationText(us)}.`;
+export function proposalNotRepeated(): string {
+  return 'etcd does not send a lost proposal again.';
 }
 
 export function endedWith(error: string): string {

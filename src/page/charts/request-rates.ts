@@ -34,52 +34,39 @@ export function rateWidthSec(endSec: number): number {
   return endSec < LONG_RUN_SEC ? barWidthSec(endSec) : Math.max(1, barWidthSec(endSec));
 }
 
-/** Requests that each member received per second (the thesis's figure 6.2), in the order of the members. */
+/** Requests that each member received per second (the thesis's figure 6.2), in the order of the members. Every attempt counts. */
 export function requestRates(recording: Recording, widthSec: number): Rates {
-  const { columns, eachStandsFor = 1 } = recording.requests;
-  const { receivedUs, member, error } = columns;
-  return countPerSec(recording, receivedUs, {
-    series: recording.members.length,
-    seriesOf: (row) => member[row]!,
-    countOf: (row) => (error[row] === -1 ? eachStandsFor : 1),
-    widthSec,
-  });
+  const { columns, otherAttempts, eachStandsFor = 1 } = recording.requests;
+  const { rates, add } = rateCounter(recording, { series: recording.members.length, widthSec });
+  const countOf = (row: number): number => (columns.error[row] === -1 ? eachStandsFor : 1);
+  for (const [row, atUs] of columns.receivedUs.entries())
+    add(row, { atUs, series: columns.member[row]!, count: countOf(row) });
+  for (const [i, row] of otherAttempts.request.entries()) {
+    add(row, { atUs: otherAttempts.receivedUs[i]!, series: otherAttempts.member[i]!, count: countOf(row) });
+  }
+  return rates;
 }
 
 /** Requests that failed per second, by the kind of error. */
 export function errorRates(recording: Recording, widthSec: number): Rates {
   const { endedUs, error } = recording.requests.columns;
-  return countPerSec(recording, endedUs, {
-    series: recording.requests.errors.length,
-    seriesOf: (row) => error[row]!,
-    widthSec,
-  });
+  const { rates, add } = rateCounter(recording, { series: recording.requests.errors.length, widthSec });
+  for (const [row, atUs] of endedUs.entries()) add(row, { atUs, series: error[row]!, count: 1 });
+  return rates;
 }
 
-interface Counting {
-  readonly series: number;
-  /** The index of the series that a row belongs to. A row whose index is out of range is not counted. */
-  readonly seriesOf: (row: number) => number;
-  /** How many requests a row stands for; default: one. */
-  readonly countOf?: (row: number) => number;
-  readonly widthSec: number;
-}
-
-function countPerSec(
-  recording: Recording,
-  timesUs: Float64Array,
-  { series, seriesOf, countOf, widthSec }: Counting,
-): Rates {
+/** Empty rates, and a function that adds an event of the request in a row. A series that is out of range is not counted. */
+function rateCounter(recording: Recording, { series, widthSec }: Record<'series' | 'widthSec', number>) {
   const bucketCount = Math.max(1, Math.ceil(lengthSec(recording) / widthSec));
-  const perSec = Array.from({ length: series }, () => new Float64Array(bucketCount));
+  const rates: Rates = { widthSec, perSec: Array.from({ length: series }, () => new Float64Array(bucketCount)) };
   const isCounted = countedIn(recording);
-  for (let row = 0; row < timesUs.length; row++) {
-    if (!isCounted(row)) continue;
-    const bucket = Math.floor(secondsAt(recording, timesUs[row]!) / widthSec);
-    const own = perSec[seriesOf(row)];
-    if (own !== undefined && bucket >= 0) own[Math.min(bucket, bucketCount - 1)]! += (countOf?.(row) ?? 1) / widthSec;
-  }
-  return { widthSec, perSec };
+  const add = (row: number, event: Record<'atUs' | 'series' | 'count', number>): void => {
+    const bucket = Math.floor(secondsAt(recording, event.atUs) / widthSec);
+    const own = rates.perSec[event.series];
+    if (own !== undefined && bucket >= 0 && isCounted(row))
+      own[Math.min(bucket, bucketCount - 1)]! += event.count / widthSec;
+  };
+  return { rates, add };
 }
 
 /** The sum of all series in each bucket. */

@@ -1,11 +1,9 @@
 /*
- * Finds the Raft messages that one client request caused, so that the diagram can highlight them. Recorded messages have
- * no request id, so they are matched by type, members, time and log index.
- * `row` is the request's index in `Recording.requests`, where NaN marks a stage that was never reached. A `Way` is one
- * drawn trip; its key is `r<row>` for a request, `a<row>` for its response, and begins with `m` for a Raft message.
+ * Finds the trips across the network that belong to one client request, so that the diagram can highlight them: those of its attempts,
+ * and the Raft messages that the request's dialog lists. `row` is the request's index in `Recording.requests`. A `Way` is one drawn trip.
  */
-import { lastIndexUntil } from '../../run/recording/lookup.js';
-import { type FoundMessage, MessageSearch } from '../../run/recording/message-search.js';
+import { firstMessage } from '../../explain/why/wait-chain.js';
+import { followAttempts } from '../../explain/why/waits.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Way } from './ways.js';
 
@@ -21,114 +19,41 @@ export interface FollowedRequest {
 
 /** Finds what a request set in motion: how it went to the leader, to the other members and back. */
 export function followRequest(recording: Recording, row: number): FollowedRequest {
-  const { columns } = recording.requests;
+  const { issuedUs, endedUs } = recording.requests.columns;
+  const followed = followAttempts(recording, row);
+  const attempts = followed.flatMap(({ attempt }) => attempt ?? []);
   // Until it was sent, it caused no message.
-  const fromUs = Number.isNaN(columns.sentUs[row]!) ? columns.issuedUs[row]! : columns.sentUs[row]!;
-  const toUs = Number.isNaN(columns.endedUs[row]!) ? recording.endUs : columns.endedUs[row]!;
-  const messages = Number.isNaN(columns.proposedUs[row]!)
-    ? readMessages(recording, row)
-    : writeMessages(recording, row);
-  const caused = new Set(messages.filter(({ sentUs }) => sentUs <= toUs).map(keyOf));
-  return {
-    fromUs,
-    toUs,
-    departuresUs: [fromUs, columns.executedUs[row]!, ...messages.map(({ sentUs }) => sentUs)].filter(
-      (us) => us <= toUs,
-    ),
-    includes: (way) =>
-      way.key === `r${row}` ||
-      way.key === `a${row}` ||
-      (way.key.startsWith('m') &&
-        caused.has(
-          keyOf({
-            from: way.from.number,
-            to: way.to.number,
-            sentUs: way.sentUs,
-            isHeartbeat: way.kind === 'heartbeat',
-          }),
-        )),
-  };
+  const fromUs = attempts[0]?.sentUs ?? issuedUs[row]!;
+  const toUs = Number.isNaN(endedUs[row]!) ? recording.endUs : endedUs[row]!;
+  const messages = followed
+    .flatMap((each) => each.messages)
+    .flatMap((message) => withBroadcast(recording, message, toUs));
+  const keys = new Set([
+    ...attempts.flatMap(({ key }) => [`r${key}`, `a${key}`]),
+    ...messages.map((each) => `m${each}`),
+  ]);
+  const departuresUs = [
+    ...attempts.flatMap(({ sentUs, executedUs }) => [sentUs, executedUs]),
+    ...messages.map((each) => recording.messages.columns.sentUs[each]!),
+  ];
+  return { fromUs, toUs, departuresUs: departuresUs.filter((us) => us <= toUs), includes: ({ key }) => keys.has(key) };
 }
 
-interface CausedMessage extends Pick<FoundMessage, 'from' | 'to' | 'sentUs'> {
-  readonly isHeartbeat?: boolean;
-}
-
-/** Identifies a message. `isHeartbeat` is needed because a heartbeat may be sent at the same time as another message. */
-function keyOf({ from, to, sentUs, isHeartbeat = false }: CausedMessage): string {
-  return `${from} ${to} ${sentUs} ${isHeartbeat}`;
-}
-
-/** The messages of a write: MsgProp from a follower, each MsgApp and MsgAppResp, and the MsgApp that announces the commit. */
-function writeMessages(recording: Recording, row: number): readonly CausedMessage[] {
-  const { columns } = recording.requests;
-  const [member, entry, sinceUs] = [columns.member[row]!, columns.entry[row]!, columns.proposedUs[row]!];
-  const search = new MessageSearch(recording);
-  const isLeader = leaderAt(recording, member, sinceUs) === member;
-  const forwarded = isLeader ? undefined : search.first({ type: 'MsgProp', from: member, sinceUs });
-  const leader = forwarded?.to ?? member;
-  const found = forwarded === undefined ? [] : [forwarded];
-  if (Number.isNaN(entry)) return found;
-  const confirmedUs: number[] = [];
-  for (const to of recording.members.keys()) {
-    const append =
-      to === leader ? undefined : search.first({ type: 'MsgApp', from: leader, to, sinceUs, covers: entry });
-    if (append === undefined) continue;
-    found.push(append);
-    if (Number.isNaN(append.processedUs)) continue;
-    const ackQuery = { type: 'MsgAppResp', from: to, to: leader, sinceUs: append.processedUs, reaches: entry };
-    const confirmation = search.first(ackQuery);
-    if (confirmation === undefined) continue;
-    found.push(confirmation);
-    if (confirmation.processedUs > 0) confirmedUs.push(confirmation.processedUs);
+/** A message, and its copies to the other members with the responses that they send until `toUs`. */
+function withBroadcast(recording: Recording, message: number, toUs: number): readonly number[] {
+  const { from, to, type, queuedUs, sentUs, cause, entries } = recording.messages.columns;
+  // The commit index matters only to the member that has the request.
+  if (recording.messages.types[type[message]!] === 'MsgApp' && entries[message] === 0) return [message];
+  const sent = { fromUs: sentUs[message]!, toUs: sentUs[message]! };
+  const isAlike = (row: number): boolean =>
+    [from, type, queuedUs, cause].every((column) => Object.is(column[row], column[message]));
+  const rows = [message];
+  for (const member of recording.members.keys()) {
+    const copy =
+      member === to[message] ? undefined : firstMessage(recording, sent, (row) => to[row] === member && isAlike(row));
+    if (copy === undefined) continue;
+    const response = firstMessage(recording, { ...sent, toUs }, (row) => cause[row] === copy);
+    rows.push(copy, ...(response === undefined ? [] : [response]));
   }
-  // With the leader itself, this many confirmations are a majority.
-  const quorumUs = confirmedUs.sort((a, b) => a - b)[Math.floor(recording.members.length / 2) - 1];
-  if (member === leader || quorumUs === undefined) return found;
-  const commitNotice = search.first({ type: 'MsgApp', from: leader, to: member, sinceUs: quorumUs });
-  return commitNotice === undefined ? found : [...found, commitNotice];
-}
-
-/**
- * The messages of a linearizable read, traced backwards from its execution: the ReadIndex exchange if a follower served
- * it, and the round of heartbeats with which the leader confirmed its leadership.
- */
-function readMessages(recording: Recording, row: number): readonly CausedMessage[] {
-  const { columns, kinds } = recording.requests;
-  const [member, sinceUs, executedUs] = [columns.member[row]!, columns.begunUs[row]!, columns.executedUs[row]!];
-  if (kinds[columns.kind[row]!] !== 'read' || Number.isNaN(sinceUs) || Number.isNaN(executedUs)) return [];
-  const search = new MessageSearch(recording);
-  const found: CausedMessage[] = [];
-  let leader = member;
-  let confirmedUs = executedUs;
-  if (leaderAt(recording, member, executedUs) !== member) {
-    const readIndexResp = search.lastProcessed({ type: 'MsgReadIndexResp', to: member, sinceUs, untilUs: executedUs });
-    if (readIndexResp === undefined) return [];
-    leader = readIndexResp.from;
-    confirmedUs = readIndexResp.sentUs;
-    const readIndex = search.lastProcessed({ type: 'MsgReadIndex', from: member, sinceUs, untilUs: confirmedUs });
-    found.push(readIndexResp, ...(readIndex === undefined ? [] : [readIndex]));
-  }
-
-  // The last heartbeat response before the confirmation identifies the round.
-  const decisive = search.lastProcessed({ type: 'MsgHeartbeatResp', to: leader, sinceUs, untilUs: confirmedUs });
-  if (decisive === undefined) return found;
-  const { from: follower, sentUs: answeredUs } = decisive;
-  const heartbeat = { type: 'MsgHeartbeat', from: leader };
-  const round = search.lastProcessed({ ...heartbeat, to: follower, sinceUs, untilUs: answeredUs });
-  if (round === undefined) return found;
-  for (const to of recording.members.keys()) {
-    const check = to === leader ? undefined : search.first({ ...heartbeat, to, sinceUs: round.sentUs });
-    if (check === undefined) continue;
-    found.push({ ...check, isHeartbeat: true });
-    if (Number.isNaN(check.processedUs)) continue;
-    const response = search.first({ type: 'MsgHeartbeatResp', from: to, to: leader, sinceUs: check.processedUs });
-    if (response !== undefined) found.push({ ...response, isHeartbeat: true });
-  }
-  return found;
-}
-
-function leaderAt({ states }: Recording, member: number, atUs: number): number {
-  const { leader } = states[member]!;
-  return leader.values[lastIndexUntil(leader.atUs, atUs)] ?? -1;
+  return rows;
 }

@@ -4,6 +4,7 @@
  * A *way* is one trip across the network: of a Raft message, of a client's request, or of its response. The recording
  * stores messages and requests as tables of columns, in which NaN is the time of something that never happened.
  */
+import { type Attempt, attemptsOf } from '../../run/recording/attempts.js';
 import { Spans } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { type MessageKind, messageWords } from './message-words.js';
@@ -17,7 +18,7 @@ export interface WayPoint {
 
 /** One trip of a Raft message, a request or a response. */
 export interface Way {
-  /** Unique within a run: `m` (message), `r` (request) or `a` (response), followed by the row in the recording. */
+  /** Unique within a run: `m` (message), `r` (request) or `a` (response), followed by the message's row or the attempt's key. */
   readonly key: string;
   readonly from: WayPoint;
   readonly to: WayPoint;
@@ -91,15 +92,16 @@ export class Ways {
       if (client < 0) continue;
       if (!(columns.endedUs[row]! <= untilUs)) waiting[client]! += columns.error[row] === -1 ? eachStandsFor : 1;
       if (ways.length >= maxCount) continue;
-      // Both tests below fail for NaN: an unsent request is not drawn, and an unexecuted one has no response.
-      if (columns.sentUs[row]! <= untilUs) {
-        const way = this.cache.get(`r${row}`) ?? this.addToCache(this.request(row, client));
+      for (const attempt of attemptsOf(this.recording, row)) {
+        if (attempt.sentUs > untilUs) break;
+        const way = this.cache.get(`r${attempt.key}`) ?? this.addToCache(this.request(row, attempt));
         const goneUs = Number.isNaN(way.arrivedUs) ? way.lostUs + way.usualUs / 2 : way.arrivedUs;
         if (goneUs > sinceUs) ways.push(way);
-      }
-      const executedUs = columns.executedUs[row]!;
-      if (executedUs >= columns.receivedUs[row]! && executedUs <= untilUs) {
-        ways.push(this.cache.get(`a${row}`) ?? this.addToCache(this.response(row, client)));
+        // The client does not wait for the response to a cancelled hedge, so its arrival is not recorded.
+        const isAwaited = attempt.isDeciding || attempt.failedUs > sinceUs;
+        if (isAwaited && attempt.executedUs <= untilUs) {
+          ways.push(this.cache.get(`a${attempt.key}`) ?? this.addToCache(this.response(row, attempt)));
+        }
       }
     }
     return { ways, waiting };
@@ -132,38 +134,35 @@ export class Ways {
     };
   }
 
-  private request(row: number, client: number): Way {
+  private request(row: number, { key, member, sentUs, receivedUs, isHedge }: Attempt): Way {
     const { columns, kinds } = this.recording.requests;
-    const member = columns.member[row]!;
-    const sentUs = columns.sentUs[row]!;
+    const client = this.apiservers[columns.client[row]!]!;
     const usualUs = this.delays.toMember(client, member);
-    // An earlier attempt may have reached another member.
-    const hasArrived = columns.receivedUs[row]! >= sentUs;
     const kind = kinds[columns.kind[row]!]!;
     return {
-      key: `r${row}`,
+      key: `r${key}`,
       from: { kind: 'client', number: client },
       to: { kind: 'member', number: member },
       sentUs,
-      arrivedUs: hasArrived ? columns.receivedUs[row]! : Number.NaN,
-      lostUs: hasArrived ? Number.NaN : sentUs + usualUs / 2,
+      arrivedUs: receivedUs,
+      lostUs: Number.isNaN(receivedUs) ? sentUs + usualUs / 2 : Number.NaN,
       usualUs,
       kind: 'request',
-      label: kind,
-      sentence: `A request (${kind}) goes to ${this.recording.members[member]}.`,
+      label: isHedge ? 'hedge' : kind,
+      sentence: `A ${isHedge ? 'hedge' : 'request'} (${kind}) goes to ${this.recording.members[member]}.`,
       rank: 1,
     };
   }
 
-  private response(row: number, client: number): Way {
+  private response(row: number, { key, member, executedUs, failedUs }: Attempt): Way {
     const { columns, kinds } = this.recording.requests;
-    const member = columns.member[row]!;
+    const client = this.apiservers[columns.client[row]!]!;
     return {
-      key: `a${row}`,
+      key: `a${key}`,
       from: { kind: 'member', number: member },
       to: { kind: 'client', number: client },
-      sentUs: columns.executedUs[row]!,
-      arrivedUs: columns.endedUs[row]!,
+      sentUs: executedUs,
+      arrivedUs: failedUs >= 0 ? failedUs : columns.endedUs[row]!,
       lostUs: Number.NaN,
       usualUs: this.delays.toClient(client, member),
       kind: 'answer',
@@ -228,6 +227,6 @@ class LinkDelays {
 }
 
 function keepMinimum(times: Map<number, number>, way: number, travelUs: number): void {
-  // Times of different attempts do not belong together, and may even be negative.
+  // A response that was made after the client had given up has a negative time.
   if (travelUs > 0 && !(travelUs >= (times.get(way) ?? Number.POSITIVE_INFINITY))) times.set(way, travelUs);
 }

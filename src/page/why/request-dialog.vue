@@ -1,11 +1,11 @@
 <!--
-  Explains the latency of the request that the user selected, as a waterfall chart: one row per stage of the request, with
-  its duration and the duration of that stage without faults. The request may belong to the *pinned* run, which the current run is compared
+  Explains the latency of the request that the user selected, as a waterfall chart: one row for each thing that an attempt
+  waited for, with its duration and the like duration without faults. The request may belong to the *pinned* run, which the current run is compared
   with. The cluster plays only the current run, so such a request cannot be watched.
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { requestStory } from '../../explain/why/request-story.js';
+import { requestStory, type WaitRow } from '../../explain/why/request-story.js';
 import { durationText } from '../../words/duration.js';
 import { followMessages } from '../cluster/view.js';
 import { memberColor } from '../member-color.js';
@@ -32,6 +32,9 @@ addEventListener('hashchange', () => {
 
 const percent = (us: number): string => `${(100 * us) / story.value!.tookUs}%`;
 
+/** A bar has a minimum width, so the negligible waits of a row are not drawn. */
+const barsOf = ({ waits, us }: WaitRow) => waits.filter(({ fromUs, toUs }) => toUs - fromUs >= us / waits.length / 10);
+
 function seeMessages(): void {
   followMessages(openedRequest.value!.row);
   openedRequest.value = undefined;
@@ -49,26 +52,31 @@ function seeMessages(): void {
     <table>
       <thead>
         <tr>
-          <td></td>
+          <th scope="col">waited for</th>
           <td></td>
           <th scope="col">took</th>
           <th scope="col" title="The median request of this kind, in the same run without faults">normal</th>
         </tr>
       </thead>
-      <tbody>
-        <tr v-for="(row, i) in story.rows" :key="i" :class="{ unusual: row.isUnusual }">
+      <tbody v-for="(attempt, i) in story.attempts" :key="i">
+        <tr v-if="attempt.heading" class="attempt">
+          <th scope="rowgroup" colspan="4">{{ attempt.heading }}</th>
+        </tr>
+        <tr v-for="row in attempt.rows" :key="row.text" :class="{ largest: row.isLargest }">
           <th scope="row">{{ row.text }}</th>
           <td class="track">
             <i
+              v-for="wait in barsOf(row)"
+              :key="wait.fromUs"
               :style="{
-                left: percent(row.fromUs - story.issuedUs),
-                width: percent(row.toUs - row.fromUs),
-                background: row.member === undefined ? 'var(--soft)' : memberColor(row.member),
+                left: percent(wait.fromUs - story.issuedUs),
+                width: percent(wait.toUs - wait.fromUs),
+                background: wait.member === undefined ? 'var(--soft)' : memberColor(wait.member),
               }"
             />
           </td>
-          <td>{{ durationText(row.toUs - row.fromUs) }}</td>
-          <td>{{ row.usualUs < 50 ? '–' : durationText(row.usualUs) }}</td>
+          <td>{{ durationText(row.us) }}</td>
+          <td>{{ (row.usualUs ?? 0) < 50 ? '–' : durationText(row.usualUs!) }}</td>
         </tr>
       </tbody>
       <tfoot>
@@ -107,8 +115,9 @@ td {
   text-align: right;
   white-space: nowrap;
 }
-thead td:first-child {
-  width: 36%;
+thead th:first-child {
+  width: 44%;
+  text-align: left;
 }
 thead th {
   height: 22px;
@@ -117,8 +126,15 @@ thead th {
 }
 tbody th,
 tfoot th {
-  padding-right: 16px;
+  padding: 3px 16px 3px 0;
+  line-height: 1.25;
   text-align: left;
+  white-space: normal;
+}
+.attempt th {
+  padding-top: 10px;
+  border-bottom: 1px solid var(--line);
+  color: var(--soft);
 }
 td:nth-child(n + 3),
 thead th:nth-child(n + 3) {
@@ -133,17 +149,17 @@ td:last-child {
 }
 .track i {
   position: absolute;
-  top: 8px;
+  top: calc(50% - 7px);
   height: 14px;
   min-width: 3px;
   border-radius: 4px;
   opacity: 0.55;
 }
-.unusual th,
-.unusual td:nth-child(3) {
+.largest th,
+.largest td:nth-child(3) {
   font-weight: 600;
 }
-.unusual i {
+.largest i {
   opacity: 1;
 }
 tfoot th,
@@ -152,17 +168,9 @@ tfoot td {
   font-weight: 600;
 }
 @media (max-width: 560px) {
-  thead td:first-child {
-    width: 40%;
-  }
   tbody th {
     padding: 4px 8px 4px 0;
     font-size: 13px;
-    line-height: 1.25;
-    white-space: normal;
-  }
-  .track i {
-    top: calc(50% - 7px);
   }
   td:nth-child(n + 3),
   thead th:nth-child(n + 3) {

@@ -1,80 +1,108 @@
 /*
- * Records the *attempts* of a call that is retried or hedged. The call's row in the request table holds the attempt that decided its
- * outcome, and the longest attempt before that one.
+ * Records the *attempts* of requests: the copies that a client sends to members. A request that is retried or hedged has several.
+ * The request's row in the recording holds the attempt that decided its outcome, and `otherAttempts` holds the rest.
  */
 
-import type { RequestColumn } from './recording.js';
-import type { Columns } from './table.js';
+import { lastIndexUntil } from './lookup.js';
+import {
+  ATTEMPT_COLUMNS,
+  type AttemptColumn,
+  type Recording,
+  type RequestColumn,
+  type RequestTable,
+} from './recording.js';
+import { type Columns, GrowingColumns } from './table.js';
 
-const ATTEMPT_COLUMNS = ['member', 'sentUs', 'receivedUs', 'begunUs', 'proposedUs', 'executedUs'] as const;
-export type AttemptColumn = (typeof ATTEMPT_COLUMNS)[number];
-type Attempt = Record<AttemptColumn, number>;
+/** An attempt of a recorded request. `key` is unique within the recording. */
+export type Attempt = Readonly<Record<AttemptColumn, number>> & { readonly key: string; readonly isDeciding: boolean };
+
+/** The attempts of the request in this row, in the order in which they were sent. */
+export function attemptsOf({ requests }: Pick<Recording, 'requests'>, row: number): readonly Attempt[] {
+  const { columns, otherAttempts } = requests;
+  if (Number.isNaN(columns.member[row]!)) return [];
+  const valuesAt = (table: Columns<AttemptColumn>, i: number): Record<AttemptColumn, number> =>
+    Object.fromEntries(ATTEMPT_COLUMNS.map((name) => [name, table[name][i]!])) as Record<AttemptColumn, number>;
+  const attempts: Attempt[] = [];
+  for (let i = lastIndexUntil(otherAttempts.request, row - 1) + 1; otherAttempts.request[i] === row; i++) {
+    attempts.push({ ...valuesAt(otherAttempts, i), key: `${row}.${i}`, isDeciding: false });
+  }
+  attempts.push({ ...valuesAt(columns, row), key: `${row}`, isDeciding: true });
+  return attempts.sort((a, b) => a.sentUs - b.sentUs);
+}
 
 export class AttemptRecorder {
-  private readonly table: { readonly columns: Columns<RequestColumn> };
-  /** By row: the attempts before the latest one, for calls that are in flight. */
-  private readonly earlier = new Map<number, Attempt[]>();
+  /** All attempts. `previous` is the row of the same request's attempt before it. */
+  private readonly table = new GrowingColumns([...ATTEMPT_COLUMNS, 'previous']);
+  /** The rows of each request's latest attempt, and of the attempt whose response the client got. */
+  private readonly latest: number[] = [];
+  private readonly answered: number[] = [];
 
-  constructor(table: { readonly columns: Columns<RequestColumn> }) {
-    this.table = table;
+  get columns(): Columns<AttemptColumn> {
+    return this.table.columns;
   }
 
-  sent(row: number, member: number, atUs: number): void {
+  sent(request: number, values: { readonly member: number; readonly sentUs: number; readonly isHedge: boolean }): void {
+    const row = this.table.add();
     const { columns } = this.table;
-    if (columns.attempts[row]!++ > 0) {
-      const attempt = Object.fromEntries(ATTEMPT_COLUMNS.map((name) => [name, columns[name][row]!])) as Attempt;
-      this.earlier.set(row, [...(this.earlier.get(row) ?? []), attempt]);
-      for (const name of ATTEMPT_COLUMNS) columns[name][row] = Number.NaN;
-    }
-    columns.member[row] = member;
-    columns.sentUs[row] = atUs;
-    this.keepLongest(row, this.earlier.get(row));
+    columns.member[row] = values.member;
+    columns.sentUs[row] = values.sentUs;
+    columns.isHedge[row] = Number(values.isHedge);
+    columns.previous[row] = this.latest[request] ?? Number.NaN;
+    this.latest[request] = row;
   }
 
-  /** An attempt has reached a stage at a member. With hedging, that need not be the latest attempt. */
+  /**
+   * An attempt has reached a stage. Events name only the member, which may have several attempts. They travel over one
+   * connection in order, so the event belongs to the oldest one that lacks the stage and has not failed.
+   *
+   * @returns the attempt's row
+   */
   reached(
-    row: number,
+    request: number,
     stage: AttemptColumn,
     { member, atUs }: { readonly member: number; readonly atUs: number },
-  ): void {
+  ): number | undefined {
+    const row = this.openAt(request, member).findLast((each) => Number.isNaN(this.columns[stage][each]!));
+    if (row !== undefined) this.columns[stage][row] = atUs;
+    return row;
+  }
+
+  responded(request: number, member: number): void {
+    const row = this.openAt(request, member).findLast((each) => this.columns.executedUs[each]! >= 0);
+    if (row !== undefined) this.answered[request] = row;
+  }
+
+  /** Copies each request's deciding attempt into its row of `requests`. @returns the other attempts */
+  finish(requests: Columns<RequestColumn>): RequestTable['otherAttempts'] {
+    const others = new GrowingColumns([...ATTEMPT_COLUMNS, 'request']);
     const { columns } = this.table;
-    const attempt = this.earlierAt(row, member);
-    if (attempt !== undefined) attempt[stage] = atUs;
-    else if (columns.member[row] === member) columns[stage][row] = atUs;
+    this.latest.forEach((latest, request) => {
+      const deciding = this.answered[request] ?? latest;
+      for (const name of ATTEMPT_COLUMNS) requests[name][request] = columns[name][deciding]!;
+      for (const row of this.rowsOf(request).reverse()) {
+        if (row === deciding) continue;
+        const other = others.add();
+        for (const name of ATTEMPT_COLUMNS) others.columns[name][other] = columns[name][row]!;
+        others.columns.request[other] = request;
+      }
+    });
+    return others.finished();
   }
 
-  /** @param responder the member whose response the client got; undefined after an error */
-  ended(row: number, responder: number | undefined): void {
-    const deciding = responder === undefined ? undefined : this.earlierAt(row, responder);
-    if (deciding !== undefined) {
-      const attempts = this.earlier.get(row)!;
-      for (const name of ATTEMPT_COLUMNS) this.table.columns[name][row] = deciding[name];
-      this.keepLongest(row, attempts.slice(0, attempts.indexOf(deciding)));
+  /** The rows of a request's attempts, the latest first. */
+  private rowsOf(request: number): number[] {
+    const rows: number[] = [];
+    for (let row = this.latest[request]!; row >= 0; row = this.table.columns.previous[row]!) rows.push(row);
+    return rows;
+  }
+
+  /** The rows of a request's attempts at this member that are in flight, the latest first. Only a hedge runs beside earlier ones. */
+  private openAt(request: number, at: number): number[] {
+    const { member, failedUs, isHedge, previous } = this.table.columns;
+    const rows: number[] = [];
+    for (let row = this.latest[request]!; row >= 0; row = isHedge[row] === 1 ? previous[row]! : -1) {
+      if (member[row] === at && Number.isNaN(failedUs[row]!)) rows.push(row);
     }
-    this.earlier.delete(row);
-  }
-
-  /** The last attempt at this member, unless that is the latest of all. */
-  private earlierAt(row: number, member: number): Attempt | undefined {
-    if (this.table.columns.member[row] === member) return undefined;
-    return this.earlier.get(row)?.findLast((attempt) => attempt.member === member);
-  }
-
-  /** Each attempt counts until its member had a response ready, or else until the next one was sent. */
-  private keepLongest(row: number, attempts: readonly Attempt[] | undefined): void {
-    if (attempts === undefined) return;
-    const { columns } = this.table;
-    columns.earlierMember[row] = Number.NaN;
-    let longestUs = -1;
-    for (const [i, { member, sentUs, receivedUs, executedUs }] of attempts.entries()) {
-      const nextUs = attempts[i + 1]?.sentUs ?? columns.sentUs[row]!;
-      const endedUs = Number.isNaN(executedUs) ? nextUs : Math.min(executedUs, nextUs);
-      if (endedUs - sentUs <= longestUs) continue;
-      longestUs = endedUs - sentUs;
-      columns.earlierMember[row] = member;
-      columns.earlierSentUs[row] = sentUs;
-      columns.earlierReceivedUs[row] = receivedUs < endedUs ? receivedUs : Number.NaN;
-      columns.earlierEndedUs[row] = endedUs;
-    }
+    return rows;
   }
 }

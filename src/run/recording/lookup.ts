@@ -21,6 +21,13 @@ export function valueAt({ atUs: times, values }: ChangeSeries, atUs: number, bef
   return values[lastIndexUntil(times, atUs)] ?? before;
 }
 
+/** When a log reached this entry, at `fromUs` or later; NaN if it never did. */
+export function reachedUs({ atUs, values }: ChangeSeries, entry: number, fromUs: number): number {
+  let row = Math.max(0, lastIndexUntil(atUs, fromUs));
+  while (row < values.length && values[row]! < entry) row++;
+  return atUs[row] ?? Number.NaN;
+}
+
 const ROWS_PER_BLOCK = 256;
 
 /**

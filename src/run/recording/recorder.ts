@@ -12,8 +12,9 @@ import type { ServerStage } from '../../model/api/request.js';
 import type { DiskEvent, MessageEvent, RoleEvent, SafetyEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
 import { requestKindOf } from '../summary/summarizer.js';
-import { type AttemptColumn, AttemptRecorder } from './attempts.js';
+import { AttemptRecorder } from './attempts.js';
 import {
+  type AttemptColumn,
   type ChangeSeries,
   DISK_COLUMNS,
   type DiskColumn,
@@ -37,11 +38,14 @@ interface ProposalData {
   readonly sequence: number;
 }
 
-const STAGE_COLUMNS: Readonly<Record<ServerStage['kind'], AttemptColumn>> = {
+const STAGE_COLUMNS: Readonly<Record<ServerStage['kind'] | 'request-attempt-failed', AttemptColumn>> = {
   'request-received': 'receivedUs',
   'request-begun': 'begunUs',
   'request-proposed': 'proposedUs',
+  'request-round-begun': 'roundUs',
+  'request-confirmed': 'confirmedUs',
   'request-executed': 'executedUs',
+  'request-attempt-failed': 'failedUs',
 };
 
 /** Records the observable events of a run. Create it before the run begins. */
@@ -50,7 +54,7 @@ export class Recorder {
   private readonly memberIndexes: ReadonlyMap<string, number>;
   private readonly states: readonly StateRecorder[];
   private readonly requests = new GrowingColumns<RequestColumn>(REQUEST_COLUMNS);
-  private readonly attempts = new AttemptRecorder(this.requests);
+  private readonly attempts = new AttemptRecorder();
   private readonly messages = new GrowingColumns<MessageColumn>(MESSAGE_COLUMNS);
   private readonly disks = new GrowingColumns<DiskColumn>(DISK_COLUMNS);
   private readonly clients = new StringTable();
@@ -58,9 +62,10 @@ export class Recorder {
   private readonly errors = new StringTable();
   private readonly types = new StringTable();
   private readonly reasons = new StringTable();
+  private readonly rounds = new StringTable<unknown>();
   private readonly moments: Moment[] = [];
   private readonly learners = new Set<string>();
-  /** The rows of writes whose log entry is not known yet, by the proposal's member and number. */
+  /** The rows of the attempts to write whose log entry is not known yet, by the proposal's member and number. */
   private readonly proposals = new Map<string, number>();
 
   constructor(observations: Observations, members: readonly string[]) {
@@ -93,13 +98,16 @@ export class Recorder {
     outcomes,
     latencies,
   }: Pick<Recording, 'startUs' | 'endUs' | 'outcomes' | 'latencies'>): Recording {
+    const columns = this.requests.finished();
+    const otherAttempts = this.attempts.finish(columns);
     return {
       startUs,
       endUs,
       members: this.members,
       states: this.states.map((state) => state.finished()),
       requests: {
-        columns: this.requests.finished(),
+        columns,
+        otherAttempts,
         clients: this.clients.list,
         kinds: this.kinds.list,
         errors: this.errors.list,
@@ -195,13 +203,18 @@ export class Recorder {
     }
   };
 
-  /** Stores a write's log index in its request's row, when the first member applies the entry. */
+  /** Stores a write's log index in its attempt's row, when the first member applies the entry. */
   private linkRequestToEntry({ member, sequence }: ProposalData, index: number): void {
     const proposal = `${member} ${sequence}`;
     const row = this.proposals.get(proposal);
     if (row === undefined) return;
     this.proposals.delete(proposal);
-    this.requests.columns.entry[row] = index;
+    this.attempts.columns.entry[row] = index;
+  }
+
+  private linkRequestToProposal(data: ProposalData | undefined, messageRow: number): void {
+    const row = data && this.proposals.get(`${data.member} ${data.sequence}`);
+    if (row !== undefined) this.attempts.columns.proposal[row] = messageRow;
   }
 
   private readonly onMessage = (event: MessageEvent): void => {
@@ -211,6 +224,12 @@ export class Recorder {
       const row = messages.add();
       const { columns } = messages;
       columns.sentUs[row] = atUs;
+      columns.queuedUs[row] = event.queuedUs ?? atUs;
+      if (event.causeId !== undefined) columns.cause[row] = event.causeId - 1;
+      if (message.type === 'MsgReadIndex' || message.type === 'MsgReadIndexResp')
+        columns.round[row] = this.rounds.numberOf(message.context);
+      if (message.type === 'MsgProp')
+        this.linkRequestToProposal(message.entries[0]?.data as ProposalData | undefined, row);
       columns.from[row] = this.memberIndexes.get(member)!;
       columns.to[row] = this.memberIndexes.get(event.to)!;
       columns.type[row] = this.types.numberOf(message.type);
@@ -225,6 +244,8 @@ export class Recorder {
     const row = id - 1;
     const { columns } = messages;
     if (event.kind === 'message-received') {
+      // Of a message that a fault has duplicated, the first copy counts.
+      if (columns.processedUs[row]! >= 0) return;
       columns.writtenUs[row] = event.writtenUs ?? columns.sentUs[row]!;
       columns.arrivedUs[row] = event.arrivedUs;
       columns.processedUs[row] = atUs;
@@ -253,23 +274,30 @@ export class Recorder {
       columns.issuedUs[row] = atUs;
       columns.client[row] = this.clients.numberOf(event.client);
       columns.kind[row] = this.kinds.numberOf(requestKindOf(event.request));
-      columns.attempts[row] = 0;
       return;
     }
     // Calls are numbered from 1 in the order in which they are made.
     const row = id - 1;
     const { columns } = this.requests;
     if (kind === 'request-sent') {
-      this.attempts.sent(row, this.memberIndexes.get(event.to)!, atUs);
+      this.attempts.sent(row, {
+        member: this.memberIndexes.get(event.to)!,
+        sentUs: atUs,
+        isHedge: event.isHedge === true,
+      });
     } else if (kind === 'request-ended') {
       const { outcome } = event;
-      this.attempts.ended(row, outcome.kind === 'error' ? undefined : this.memberIndexes.get(outcome.header.member));
+      if (outcome.kind !== 'error') this.attempts.responded(row, this.memberIndexes.get(outcome.header.member)!);
       columns.endedUs[row] = atUs;
       columns.error[row] = this.errorOf(outcome);
     } else {
       const member = this.memberIndexes.get(event.member)!;
-      this.attempts.reached(row, STAGE_COLUMNS[kind], { member, atUs });
-      if (kind === 'request-proposed') this.proposals.set(`${member + 1} ${event.sequence}`, row);
+      const attempt = this.attempts.reached(row, STAGE_COLUMNS[kind], { member, atUs });
+      if (attempt === undefined) return;
+      if (kind === 'request-proposed') this.proposals.set(`${member + 1} ${event.sequence}`, attempt);
+      else if (kind === 'request-confirmed') this.attempts.columns.entry[attempt] = event.index;
+      else if (kind === 'request-attempt-failed')
+        this.attempts.columns.failure[attempt] = this.errors.numberOf(event.error);
     }
   };
 

@@ -60,30 +60,41 @@ export interface MemberStates {
   readonly logTerms: Columns<'atUs' | 'index' | 'term'>;
 }
 
-export const REQUEST_COLUMNS = [
-  'issuedUs',
-  /** When the balancer chose the member. This and the next times are those of the attempt that decided the outcome, usually the last. */
+/** One *attempt*: a copy of a request that was sent to a member. A request that is retried or hedged has several. */
+export const ATTEMPT_COLUMNS = [
+  'member',
+  /** When the balancer chose the member. */
   'sentUs',
   'receivedUs',
   /** When the member began to handle the request, after its wait for the CPU. */
   'begunUs',
   'proposedUs',
+  /** For a linearizable read: when its ReadIndex round began, and when that round got its read index. */
+  'roundUs',
+  'confirmedUs',
   'executedUs',
+  /** When the client got an error for this attempt. */
+  'failedUs',
+  /** That error: index into `errors`. */
+  'failure',
+  /** 1 if it is a hedge, so that the attempts before it went on. */
+  'isHedge',
+  /** The log index that it waits for: a write's entry once a member has applied it, or a read's read index. */
+  'entry',
+  /** The row of the last MsgProp that carried it. */
+  'proposal',
+] as const;
+export type AttemptColumn = (typeof ATTEMPT_COLUMNS)[number];
+
+export const REQUEST_COLUMNS = [
+  'issuedUs',
+  // Those of the attempt that decided the outcome: the one whose response the client got, or else the last one.
+  ...ATTEMPT_COLUMNS,
   'endedUs',
-  'attempts',
-  /** The member of that attempt. */
-  'member',
-  /** The longest attempt before it: its member, and when it was sent, was received, and failed or was given up. */
-  'earlierMember',
-  'earlierSentUs',
-  'earlierReceivedUs',
-  'earlierEndedUs',
   /** Index into `clients`. */
   'client',
   /** Index into `kinds`. */
   'kind',
-  /** Index of its log entry, if it is a write. */
-  'entry',
   /** Index into `errors`; -1 for a response. */
   'error',
 ] as const;
@@ -92,6 +103,8 @@ export type RequestColumn = (typeof REQUEST_COLUMNS)[number];
 /** One row per call of a client, in the order of `issuedUs`. */
 export interface RequestTable {
   readonly columns: Columns<RequestColumn>;
+  /** The attempts that did not decide an outcome, sorted by `request`, which is a row of `columns`. */
+  readonly otherAttempts: Columns<AttemptColumn | 'request'>;
   readonly clients: readonly string[];
   /** `read`, `stale read`, or the kind of request. */
   readonly kinds: readonly string[];
@@ -102,6 +115,8 @@ export interface RequestTable {
 
 export const MESSAGE_COLUMNS = [
   'sentUs',
+  /** When Raft created it. It is sent later if the sender first has to finish a WAL write. */
+  'queuedUs',
   /** When it left its sender's process. */
   'writtenUs',
   /** When it reached the other member's process. */
@@ -120,6 +135,10 @@ export const MESSAGE_COLUMNS = [
   'commit',
   /** 1 if the message is a rejection, such as a refused vote. */
   'reject',
+  /** The row of the message that the sender was processing when it created this one. */
+  'cause',
+  /** For MsgReadIndex and MsgReadIndexResp: a number that all messages of one ReadIndex round share. */
+  'round',
   /** Why it was dropped: index into `reasons`. */
   'reason',
 ] as const;

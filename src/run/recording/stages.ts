@@ -1,13 +1,13 @@
 /*
  * Splits the latency of one etcd request into consecutive *stages*, by following its Raft messages through the recording of a
- * run.
+ * run. The breakdown of a start-up (breakdown.ts) adds them up.
  *
  * The *recording* has tables of all requests and messages, and each member's state over time. A request is a row number, and a
  * member is an index (-1 for none). The time of something that never happened is NaN, so a comparison such as `!(a <= b)` is also
  * true then.
  */
 
-import { lastIndexUntil, valueAt } from './lookup.js';
+import { lastIndexUntil, reachedUs, valueAt } from './lookup.js';
 import { type FoundMessage, MessageSearch } from './message-search.js';
 import { type ChangeSeries, type Recording, ROLES } from './recording.js';
 
@@ -234,11 +234,4 @@ function followRead(recording: Recording, row: number, stages: Stages): void {
 /** The time of a value's last change, at or before `untilUs`. */
 function lastChangeUs({ atUs }: ChangeSeries, untilUs: number): number {
   return atUs[lastIndexUntil(atUs, untilUs)] ?? Number.NaN;
-}
-
-/** When a log reached this entry, at `fromUs` or later; NaN if it never did. */
-function reachedUs({ atUs, values }: ChangeSeries, entry: number, fromUs: number): number {
-  let row = Math.max(0, lastIndexUntil(atUs, fromUs));
-  while (row < values.length && values[row]! < entry) row++;
-  return atUs[row] ?? Number.NaN;
 }

@@ -43,12 +43,12 @@ export class GrowingColumns<const Name extends string> {
   }
 }
 
-/** Interns strings in the order of their first use, so that a column can hold them. */
-export class StringTable {
-  readonly list: string[] = [];
-  private readonly numbers = new Map<string, number>();
+/** Interns strings, or other values, in the order of their first use, so that a column can hold them. */
+export class StringTable<Word = string> {
+  readonly list: Word[] = [];
+  private readonly numbers = new Map<Word, number>();
 
-  numberOf(word: string): number {
+  numberOf(word: Word): number {
     let number = this.numbers.get(word);
     if (number === undefined) {
       number = this.list.length;

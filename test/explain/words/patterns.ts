@@ -15,7 +15,6 @@ import { drillVerdicts, sweeps } from './outcomes.js';
 
 const S = 1_000_000;
 const COUNTS = [0, 1, 2, 31];
-const SOME = [1, 2, 31];
 const MISSING = [
   [1, 1],
   [1, 2],
@@ -30,8 +29,6 @@ type Examples<Module> = {
     : never]: readonly (Module[Name] extends (...args: infer Args) => string ? Readonly<Args> : never)[];
 };
 
-const FAULT = { fault: 'pause', member: 'm1' };
-
 const WHYS: Examples<typeof why> = {
   title: [
     ['write', 'm2', 'answered', 53_000],
@@ -43,36 +40,27 @@ const WHYS: Examples<typeof why> = {
     ['write', true],
     ['read', false],
   ],
-  stageTook: [
-    ['passing it on to m1', S, 0],
-    ["waiting for m1's CPU", S, 5000],
+  waitedFor: [
+    [[{ text: "m2's disk", us: 640_000 }]],
+    [
+      [
+        { text: "m2's disk", us: 640_000 },
+        { text: 'a new leader', us: 230_000 },
+      ],
+    ],
+    [
+      [
+        { text: 'm1, which was down', us: S },
+        { text: 'a new leader', us: 230_000 },
+      ],
+    ],
   ],
-  waitedWhile: [['Executing it at m1 took 1 s.', FAULT]],
-  foundNoMember: [[]],
-  neverReached: [
-    ['m1', undefined],
-    ['m1', FAULT],
+  hedged: [
+    ['m3', 20_000, ['m1'], 'm1'],
+    ['m3', 20_000, ['m1', 'm2'], undefined],
   ],
-  oldConnection: [[{ fault: 'power-off', member: 'm1' }]],
-  neverBegun: [['m1']],
-  passedOn: [
-    ['m2', 'm1', true],
-    ['m2', 'm1', false],
-  ],
-  wasCutOff: [
-    ['m1', true],
-    ['m1', false],
-  ],
-  stoppedBefore: [[FAULT]],
-  waitedForMajority: [
-    ['m1', 1, 2],
-    ['m1', 4, 7],
-  ],
-  answerLost: [['m1']],
-  waitedForDisk: [['m1', 593_000]],
-  hadNoLeader: [['m2', 1.4 * S]],
-  messageLost: SOME.map((times) => ['m1', 'answer', times]),
-  messageLate: [['m1', 'm2', 1.6 * S]],
+  retried: [[3]],
+  proposalNotRepeated: [[]],
   endedWith: [['etcdserver: too many requests']],
   stillWaiting: [[]],
 };

@@ -70,6 +70,6 @@ describe('the stages of a request', () => {
     const { recording } = recorded(SHIPPED.get('leader-crash')!);
     const story = requestStory(recording, slowestRequest(recording)!, { recording, routes: routesOf(recording) });
     expect(story.title).toBe('A write through m3 got no response for 7 s.');
-    expect(story.reason).toContain('m3 passed it on to m1, which was dead.');
+    expect(story.reason).toContain('for the proposal from m3 to m1, which was down.');
   });
 });
