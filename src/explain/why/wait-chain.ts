@@ -148,7 +148,7 @@ export class WaitChain {
       if (writtenUs[row]! >= 0) this.until(writtenUs[row]!, { name: 'held', member: sender }, this.stopped(sender));
       const inFlight = { name: 'message', member: sender, peers: [receiver], message: row } as const;
       if (!isLost(this.recording, row))
-        this.until(arrivedUs[row]!, inFlight, this.stopped(receiver), this.stopped(sender));
+        this.until(arrivedUs[row]!, inFlight, this.stopped(receiver), this.faulted(sender, 'frozen'));
       // A read can go on with a new leader, but a lost proposal is not sent again.
       else this.until(Number.NaN, inFlight, ...(isProposal ? [] : [this.leaderless(holder)]));
       // Raft takes a proposal only when it knows a leader.

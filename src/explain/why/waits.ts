@@ -77,7 +77,7 @@ class AttemptFollower {
 
     // The member's part ends when it has made its response, which may be an error, or when its process ends.
     const roles = stepsOf(this.recording.states[member]!.role, { fromUs: attempt.receivedUs, toUs: chain.endUs });
-    const crashUs = roles.find(({ value }) => ROLES[value] === 'down')?.fromUs;
+    const crashUs = roles.find(({ value }) => ROLES[value] === 'down')?.fromUs ?? Number.NaN;
     const servedUs = min([attempt.executedUs, crashUs, chain.endUs])!;
     chain.within(servedUs, () => {
       if (attempt.proposedUs >= 0) this.followWrite();
@@ -115,7 +115,8 @@ class AttemptFollower {
     const { to, processedUs, commit, type } = recording.messages.columns;
     const committedUs = recording.states.map(({ committed }) => reachedUs(committed, entry, this.attempt.begunUs));
     const leader = committedUs.indexOf(min(committedUs)!);
-    if (committedUs[leader]! > chain.nowUs) this.followCommit({ holder, leader, committedUs: committedUs[leader]! });
+    if (committedUs[leader]! > chain.nowUs)
+      this.followCommit({ holder, leader, entry, committedUs: committedUs[leader]! });
 
     // A follower learns of the commit from a message.
     const knownUs = committedUs[member]!;
@@ -126,7 +127,7 @@ class AttemptFollower {
         (commit[row]! >= entry || type[row] === this.typeOf('MsgSnap'));
       const notice = lastMessage(recording, { fromUs: 0, toUs: knownUs }, isNotice);
       if (notice !== undefined) chain.via(notice, member);
-      else this.followCommit({ holder: member, leader: member, committedUs: knownUs });
+      else this.followCommit({ holder: member, leader: member, entry, committedUs: knownUs });
     } else if (Number.isNaN(knownUs)) {
       const awaited =
         leader === -1
@@ -147,7 +148,10 @@ class AttemptFollower {
   }
 
   /** Follows the replication that completed the quorum. */
-  private followCommit({ holder, leader, committedUs }: Record<'holder' | 'leader' | 'committedUs', number>): void {
+  private followCommit(commit: Record<'holder' | 'leader' | 'entry' | 'committedUs', number>): void {
+    const { holder, leader, committedUs } = commit;
+    // The entry that a read waits for may be older than the read.
+    const sinceUs = this.attempt.proposedUs || 0;
     const { chain, recording } = this;
     const { states, disks } = recording;
     const { from, to, type, processedUs, index, entries, reject } = recording.messages.columns;
@@ -156,7 +160,7 @@ class AttemptFollower {
         to[row] === leader && processedUs[row] === atUs && type[row] === this.typeOf(name);
       return lastMessage(
         recording,
-        { fromUs: this.attempt.begunUs, toUs: atUs },
+        { fromUs: sinceUs, toUs: atUs },
         (row) => isIt(row) && reject[row] === 0 && test(row),
       );
     };
@@ -168,9 +172,7 @@ class AttemptFollower {
       if (vote !== undefined) chain.via(vote, holder);
       else chain.until(leadership!.fromUs, { name: 'election', member: leader });
     }
-    const { logTerms, term } = states[leader]!;
-    const firstOwn = logTerms.index[logTerms.term.lastIndexOf(valueAt(term, committedUs))] ?? 0;
-    const entry = Math.max(this.attempt.entry, firstOwn);
+    const entry = Math.max(commit.entry, this.firstOwnEntry(leader, committedUs));
 
     // Without an acknowledgement at the time of the commit, the leader's own disk was the last to store the entry.
     const ack = processedAt(committedUs, 'MsgAppResp', (row) => index[row]! >= entry);
@@ -187,7 +189,7 @@ class AttemptFollower {
         (type[row] === this.typeOf('MsgApp') && index[row]! < entry && entry <= index[row]! + entries[row]!);
       const append = lastMessage(
         recording,
-        { fromUs: this.attempt.begunUs, toUs: storedUs },
+        { fromUs: sinceUs, toUs: storedUs },
         (row) => to[row] === follower && carries(row) && processedUs[row]! <= disks.askedUs[write]!,
       );
       if (append !== undefined) {
@@ -197,6 +199,12 @@ class AttemptFollower {
       chain.via(ack, leader);
     }
     chain.inRaftLoop(committedUs, leader);
+  }
+
+  /** The index of the first entry of the term that a leader has at this time. */
+  private firstOwnEntry(leader: number, atUs: number): number {
+    const { logTerms, term } = this.recording.states[leader]!;
+    return logTerms.index[logTerms.term.lastIndexOf(valueAt(term, atUs))] ?? 0;
   }
 
   private followRead(): void {
@@ -214,6 +222,14 @@ class AttemptFollower {
     const question = firstMessage(recording, round, (row) => isQuestion(row) && processedUs[row]! >= 0);
     const leader = question === undefined ? member : to[question]!;
     if (question !== undefined) chain.via(question, member);
+    const isLeader = valueAt(recording.states[member]!.leader, chain.nowUs, -1) === member;
+    if (isLeader) {
+      // A new leader confirms no read until it has committed an entry of its own.
+      const entry = this.firstOwnEntry(member, chain.nowUs);
+      const committedUs = reachedUs(recording.states[member]!.committed, entry, chain.nowUs);
+      if (committedUs > chain.nowUs && committedUs <= round.toUs)
+        this.followCommit({ holder: member, leader: member, entry, committedUs });
+    }
     const confirmation =
       question === undefined ? this.quorumResponse(round.toUs) : this.readIndexFor(question, round.toUs);
     if (confirmation !== undefined) chain.via(confirmation, leader);
@@ -222,8 +238,15 @@ class AttemptFollower {
       chain.inRaftLoop(confirmedUs, member);
       this.followEntry(member);
     } else if (confirmation !== undefined) {
-      chain.inRaftLoop(Number.NaN, member);
-    } else if (question !== undefined || valueAt(recording.states[member]!.leader, chain.nowUs, -1) === member) {
+      // Raft ignores a confirmation that comes after a change of leader.
+      chain.until(
+        Number.NaN,
+        { name: 'held', member },
+        chain.stopped(member),
+        chain.leaderless(member),
+        chain.writing(member, 'wal'),
+      );
+    } else if (question !== undefined || isLeader) {
       this.waitInVain(leader, 'MsgHeartbeatResp');
     } else {
       this.waitUnasked(firstMessage(recording, round, isQuestion));
