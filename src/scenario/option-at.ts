@@ -14,7 +14,7 @@ import {
   quantityOf,
   readValue,
 } from '../engine/index.js';
-import { balancerIn, balancerOptionIn, balancersWith } from './balancer-options.js';
+import { choiceOptionAt, chosenName, ownersOf } from './choice-options.js';
 import { type Choices, SHIPPED_CHOICES } from './choices.js';
 import { readYamlValue } from './document.js';
 import { formatPath, type KeyPath, type PathSegment, parsePath, valueAt, withValueAt } from './path.js';
@@ -37,12 +37,12 @@ interface MissingOption {
 
 /** Looks up the option at a path of a scenario. @param data the scenario as written */
 export function optionAt(data: unknown, path: KeyPath, choices: Choices): FoundOption | MissingOption {
-  const balancerOption = balancerOptionAt(data, path, choices);
-  if (balancerOption)
+  const declared = declarationAt(data, path, choices);
+  if (declared)
     return {
-      type: balancerOption,
-      written: valueAt(data, path) ?? balancerOption.default,
-      optional: balancerOption.optional,
+      type: declared,
+      written: valueAt(data, path) ?? declared.default,
+      optional: declared.optional,
     };
   let here: FoundOption = { type: SCENARIO, written: data };
   for (const [i, segment] of path.entries()) {
@@ -61,12 +61,12 @@ export function optionAt(data: unknown, path: KeyPath, choices: Choices): FoundO
   return here;
 }
 
-/** The declaration of a balancer's option: by the scenario's balancer, or else by another, which a sweep may choose. */
-function balancerOptionAt(data: unknown, path: KeyPath, choices: Choices): OptionDeclaration | undefined {
-  const option = balancerOptionIn(path);
-  if (option === undefined || option !== path.at(-1)) return undefined;
-  const declared = balancersWith(option, choices);
-  return declared.get(balancerIn(data)) ?? [...declared.values()][0];
+/** The declaration of a balancer's or variant's option: by the scenario's own, or else by another, which a sweep may choose. */
+function declarationAt(data: unknown, path: KeyPath, choices: Choices): OptionDeclaration | undefined {
+  const found = choiceOptionAt(path);
+  if (found === undefined || found.option !== path.at(-1)) return undefined;
+  const owners = ownersOf(found, choices);
+  return owners.get(chosenName(data, found.kind)) ?? [...owners.values()][0];
 }
 
 /** An option with its path. */
@@ -149,8 +149,8 @@ export function quantitiesIn(
 ): readonly PlacedQuantity[] {
   const path = parsePath(text) ?? [];
   const read = readYamlValue(written, path);
-  const balancerOption = balancerOptionAt(document, path, choices);
-  if (balancerOption && 'value' in read) return quantitiesAt({ of: balancerOption, written: read.value, choices }, []);
+  const declared = declarationAt(document, path, choices);
+  if (declared && 'value' in read) return quantitiesAt({ of: declared, written: read.value, choices }, []);
   const changed = 'problem' in read ? read : withValueAt(document, path, read.value);
   return 'problem' in changed ? [] : quantitiesAt({ of: SCENARIO, written: changed.data, choices }, path);
 }

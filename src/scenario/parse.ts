@@ -14,10 +14,17 @@
  */
 
 import { inCurrentForm } from '../migrations/scenario.js';
-import { choosesBalancer, foreignOption, withoutForeignOptions } from './balancer-options.js';
 import { withHiddenBuiltIns } from './built-ins.js';
 import { checkMemory } from './check-memory.js';
 import { checkData } from './checks.js';
+import {
+  CHOICE_KEYS,
+  CHOICE_KINDS,
+  type ChoiceKind,
+  foreignOption,
+  kindChosenAt,
+  withoutForeignOptions,
+} from './choice-options.js';
 import { SHIPPED_CHOICES } from './choices.js';
 import type { ResolvedScenario } from './config.js';
 import { readDocument } from './document.js';
@@ -127,8 +134,8 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 }
 
 /**
- * Applies `--set`, and drops the *foreign options* among the settings: options that only other balancers than the scenario's have,
- * such as pick leader's `poll-interval` with round robin.
+ * Applies `--set`, and drops the *foreign options* among the settings: options that only other balancers or variants than the
+ * scenario's have, such as pick leader's `poll-interval` with round robin.
  */
 function applyFlags(
   original: unknown,
@@ -137,26 +144,19 @@ function applyFlags(
   const { data: written, settings, errors, warnings } = applySettings(original, set);
   const data = set.length === 0 ? written : withFullAxes(withStandardSpelling(written, choices), choices).data;
 
-  // With `--vary` over balancers, an option is meant for those balancers that have it, so there is nothing to report here.
-  const isBalancerVaried = vary.some(({ path }) => choosesBalancer(path));
-  if (!isBalancerVaried && settings.some(({ path }) => foreignOption(path, data, choices))) {
+  for (const { path, flag } of settings) {
+    const foreign = foreignOption(path, data, choices);
+    const chooses = (other: string): boolean => kindChosenAt(other) === foreign?.kind;
+    // With `--vary` over balancers, an option is meant for those balancers that have it, so there is nothing to report here.
+    if (foreign === undefined || vary.some((axis) => chooses(axis.path))) continue;
+
     // If `--set` or an axis of the file chooses the balancer, the same command may also be used for a balancer that has the option.
-    const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).flatMap((path) =>
-      pathsSetBy({ path, ...casesAt(data, path) }),
+    const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).flatMap((axis) =>
+      pathsSetBy({ path: axis, ...casesAt(data, axis) }),
     );
-    const mayBeIntended = [...fileAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
-    for (const { path, flag } of settings) {
-      const foreign = foreignOption(path, data, choices);
-      if (foreign === undefined) continue;
-      const report: ScenarioError = {
-        place: { kind: 'flag', flag },
-        path: '',
-        message: foreign.message,
-        hint: foreign.hint,
-      };
-      if (mayBeIntended) warnings.push(report);
-      else errors.push(report);
-    }
+    const mayBeIntended = [...fileAxes, ...set.map((setting) => setting.path)].some(chooses);
+    const { message, hint } = foreign;
+    (mayBeIntended ? warnings : errors).push({ place: { kind: 'flag', flag }, path: '', message, hint });
   }
 
   const paths = settings.map(({ path }) => path);
@@ -177,12 +177,9 @@ function inFileOrder(errors: readonly ScenarioError[]): readonly ScenarioError[]
   return [...errors].sort((a, b) => rank(a) - rank(b));
 }
 
-/** The keys whose value may be the file of a plug-in. */
-export const CHOICE_KEYS = { balancer: 'client.balancer', variant: 'cluster.variant' } as const;
-
 /** A balancer or a Raft variant that a scenario names by the file of a plug-in. */
 interface ChosenFile {
-  readonly kind: keyof typeof CHOICE_KEYS;
+  readonly kind: ChoiceKind;
   readonly file: string;
   /** The path of the setting that holds the file name, such as `client.balancer`. */
   readonly at: string;
@@ -224,7 +221,7 @@ export function namedFiles(input: string | Uint8Array, fileName: string, set: re
 
 function chosenFilesIn(data: unknown): readonly ChosenFile[] {
   const chosen: ChosenFile[] = [];
-  for (const kind of ['balancer', 'variant'] as const) {
+  for (const kind of CHOICE_KINDS) {
     // A choice is written as `balancer: NAME`, or as `balancer: { name: NAME, ... }` if it has options.
     const key = CHOICE_KEYS[kind];
     const isShortForm = typeof valueAt(data, key.split('.')) === 'string';

@@ -10,7 +10,7 @@
  */
 
 import { nearest } from '../../engine/index.js';
-import { BALANCER, balancerOptionIn } from '../../scenario/balancer-options.js';
+import { CHOICE_PATHS, choiceOptionAt } from '../../scenario/choice-options.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { InvalidScenario } from '../../scenario/error.js';
 import { valueAt } from '../../scenario/path.js';
@@ -128,8 +128,8 @@ function routingOf(
 
   // Apply the value to an empty scenario, and read back what it has set.
   const ofCase = Object.entries(cases?.[value] ?? {}).map(([at, each]) => ({ path: at, value: JSON.stringify(each) }));
-  const { data } = applySettings({}, cases ? ofCase.filter((each) => !balancerOptionIn(each.path)) : [{ path, value }]);
-  return { balancer: valueAt(data, BALANCER), proxy: valueAt(data, ['client', 'proxy']) };
+  const { data } = applySettings({}, cases ? ofCase.filter((each) => !choiceOptionAt(each.path)) : [{ path, value }]);
+  return { balancer: valueAt(data, CHOICE_PATHS.balancer), proxy: valueAt(data, ['client', 'proxy']) };
 }
 
 /** The value of the balancers' axis that is round robin without a proxy, or else the case that keeps the scenario's own routing. */

@@ -19,7 +19,7 @@ import type { CellValues } from '../../analysis/judging/assertions.js';
 import type { PlugInDescription } from '../../host/plug-ins/index.js';
 import { cleanText } from '../../report/clean-text.js';
 import { readYamlValue } from '../../scenario/document.js';
-import { type Choices, parseScenario, type Setting } from '../../scenario/index.js';
+import { type Choices, parseScenario, type Setting, settingsOfCell } from '../../scenario/index.js';
 import { parsePath, startsWith } from '../../scenario/path.js';
 import { withoutSecrets } from '../../words/address.js';
 import { shellWord } from '../../words/shell.js';
@@ -75,7 +75,7 @@ export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.val
   const changed = file === undefined ? invocation.scenario : files.changedFile?.(file);
   if (file === undefined || changed !== undefined) return { missing: unavailableText(changed!) };
 
-  const exact = [...run.valid.set, ...settingsOfCell(run.cell)];
+  const exact = [...run.valid.set, ...settingsOfCell(run.cell, run.valid.scenario.sweep.axes)];
   const wanted = simulatedSettings(run.source, exact, run.valid.choices);
   const candidates = [
     typedFlags(run, invocation, 'seed' in wanted ? wanted.seed : undefined),
@@ -138,21 +138,21 @@ function scenarioIn(manifest: ScenarioSource, { drill }: RunToRepeat, { set, own
   throw new UsageError(NEEDS_OWN_FILE);
 }
 
-function settingsOfCell(cell: CellValues): readonly Setting[] {
-  return Object.entries(cell).map(([path, value]) => ({ path, value }));
-}
-
 /** The preferred candidate: the flags that the user typed, followed by the cell's values. */
 function typedFlags(
   { cell, valid }: RunToRepeat,
   { set, own, axisValues }: Invocation,
   seed: string | undefined,
 ): Flags {
+  const { axes } = valid.scenario.sweep;
   const typedValues = new Map(axisValues);
-  const ofCell = settingsOfCell(cell).map(({ path, value }) => ({ path, value: typedValues.get(value) ?? value }));
+  const ofCell = settingsOfCell(cell, axes).map(({ path, value }) => ({
+    path,
+    value: typedValues.get(value) ?? value,
+  }));
 
   // An axis replaces the settings at and below its path, unless its values are named cases.
-  const replacing = valid.scenario.sweep.axes.filter(({ cases, path }) => cases === undefined && path in cell);
+  const replacing = axes.filter(({ cases, path }) => cases === undefined && path in cell);
   const isReplaced = ({ path }: Setting): boolean =>
     replacing.some((axis) => startsWith(parsePath(path) ?? [], parsePath(axis.path) ?? []));
   const all = [...set.filter((setting) => !isReplaced(setting)), ...ofCell];

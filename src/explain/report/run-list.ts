@@ -1,7 +1,8 @@
+import { CHOICE_KEYS, choiceOptionAt, withoutForeignOptions } from '../../scenario/choice-options.js';
 import { readDocument, readYamlValue } from '../../scenario/document.js';
 import { standardDocument } from '../../scenario/find-path.js';
-import { parsePath } from '../../scenario/path.js';
-import { type Setting, withCasesExpanded } from '../../scenario/settings.js';
+import { parsePath, valueAt } from '../../scenario/path.js';
+import { applySettings, type Setting, withCasesExpanded } from '../../scenario/settings.js';
 import type { Counterexample } from '../../search/counterexample.js';
 import { knownChoices } from '../read-scenario.js';
 import { applyEdits, type Edit } from '../sentence/edit.js';
@@ -35,9 +36,17 @@ export function textOfRun({ scenarios, isOneRun }: ReportContent, { scenario, se
   const text = scenarios[scenario]!;
   const reading = readDocument(text, 'scenario.yaml');
   const data = reading.ok ? standardDocument(reading.document, knownChoices()).data : undefined;
-  const edits = withCasesExpanded(data, set).map(({ path, value }): Edit => {
-    const read = readYamlValue(value, parsePath(path) ?? []);
-    return { path, value: 'value' in read ? read.value : value };
+  const settings = withCasesExpanded(data, set);
+
+  // Write the values that the run has. A bare name may keep options, and an option may not apply to the run's balancer or variant.
+  const paths = settings.map(({ path }) => path);
+  const ofRun = withoutForeignOptions(applySettings(data, settings).data, paths, knownChoices());
+  const edits = settings.map(({ path: written, value }): Edit => {
+    const kind = choiceOptionAt(written)?.kind;
+    const path = kind === undefined ? written : CHOICE_KEYS[kind];
+    const keys = parsePath(path) ?? [];
+    const read = readYamlValue(value, keys);
+    return { path, value: valueAt(ofRun, keys) ?? ('value' in read ? read.value : value) };
   });
   if (!isOneRun) edits.push({ path: 'sweep' });
   return edits.length === 0 ? text : applyEdits(text, edits);

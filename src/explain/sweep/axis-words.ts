@@ -14,6 +14,7 @@ import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { pathsSetBy } from '../../scenario/sweep/cases.js';
+import { valueToSet } from '../../scenario/sweep/cells.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
@@ -110,7 +111,7 @@ export function scenarioIn(
   { text, set, axes, choices }: VariedScenario,
   cell: Readonly<Record<string, string>> = {},
 ): ResolvedScenario | undefined {
-  const fixed = axes.map(({ path, values }) => ({ path, value: cell[path] ?? values[0]! }));
+  const fixed = axes.map((axis) => ({ path: axis.path, value: valueToSet(axis, cell[axis.path] ?? axis.values[0]!) }));
   const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...fixed], choices, sweep: 'ignored' });
   return parsed.ok ? parsed.scenario : undefined;
 }

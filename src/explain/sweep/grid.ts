@@ -14,6 +14,7 @@ import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.js
 import { groupBy } from '../../engine/index.js';
 import { censoringText, decimalsFor, groupsText, misleadingMeanText, unitSuffix } from '../../report/numbers.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
+import { settingsOfCell } from '../../scenario/sweep/cells.js';
 import { capital, sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { metricTitle } from '../report/metric-words.js';
@@ -166,7 +167,7 @@ export function gridTable(
   ];
   const valueCells = (found: GridCell | undefined): SectionCell[] => {
     if (found === undefined) return withDetails('');
-    const values = Object.entries(found.cell).map(([path, value]) => ({ path, value }));
+    const values = settingsOfCell(found.cell, scenario.axes);
     const run = runs.add(scenario.text, [...scenario.set, ...values], {
       replication: failedIn?.(found.cell)?.replication,
     });

@@ -23,6 +23,7 @@ import {
   type Setting,
   type SweepAxis,
   type SweepConfig,
+  settingsOfCell,
   withFullPaths,
 } from '../../scenario/index.js';
 import type { Cache } from '../cache/cache.js';
@@ -138,7 +139,7 @@ async function runCells(sweep: SweepConfig, options: SweepOptions): Promise<read
   const executor = sharedExecutor ?? new Executor({ threads, plugIns, signal, cache });
   try {
     while (pending.length > 0) {
-      const jobs = pending.map((run) => jobOf(run, options));
+      const jobs = pending.map((run) => jobOf(run, sweep.axes, options));
       await executor.runAll(SIMULATIONS, jobs, (collected, i) => {
         const result = { ...pending[i]!, ...(collected as ProbedRun) };
         resultByIndex.set(result.index, result);
@@ -157,7 +158,7 @@ async function runCells(sweep: SweepConfig, options: SweepOptions): Promise<read
 }
 
 /** One run as plain data for the executor. */
-function jobOf({ cell, replication }: PlannedRun, options: SweepOptions) {
+function jobOf({ cell, replication }: PlannedRun, axes: readonly SweepAxis[], options: SweepOptions) {
   const { text, fileName, folder, plugIns = [], inputs, set = [], keepsRates, keepsLatencies } = options;
   return {
     text,
@@ -167,16 +168,12 @@ function jobOf({ cell, replication }: PlannedRun, options: SweepOptions) {
     inputs,
     collector: 'metrics' as const,
     replication,
-    set: [...set, ...settingsOf(cell)],
+    set: [...set, ...settingsOfCell(cell, axes).map((each) => ({ ...each, flag: `--vary ${each.path}` }))],
     keepsRates: keepsRates && replication === 0,
     keepsOutcomes: options.keepsOutcomes && replication === 0,
     keepsLatencies,
     title: titleOf(cell),
   };
-}
-
-function settingsOf(cell: CellResult['cell']): readonly Setting[] {
-  return Object.entries(cell).map(([path, value]) => ({ path, value, flag: `--vary ${path}` }));
 }
 
 function titleOf(cell: CellResult['cell']): string {

@@ -6,8 +6,8 @@
  */
 
 import { shellWord } from '../../words/shell.js';
-import { balancerOptionIn, choosesBalancer, withoutForeignOptions } from '../balancer-options.js';
 import { type Checks, checkData } from '../checks.js';
+import { choiceOptionAt, kindChosenAt, withoutForeignOptions } from '../choice-options.js';
 import { SHIPPED_CHOICES } from '../choices.js';
 import type { ScenarioError } from '../error.js';
 import { lineToPaste } from '../examples.js';
@@ -15,7 +15,7 @@ import { type Problem, toError } from '../issues.js';
 import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
 import { pathsSetBy } from './cases.js';
-import type { AxisCell } from './cells.js';
+import { type AxisCell, valueToSet } from './cells.js';
 import {
   axisBelowMisplacedKey,
   axisInListItem,
@@ -95,7 +95,7 @@ export function cellProblems(
 /** The scenario as it is in a cell. */
 export function withCell(data: unknown, cell: AxisCell): unknown {
   return cell.reduce((changed, { axis, value }) => {
-    const applied = applySetting(changed, { path: axis.path, value: value.text });
+    const applied = applySetting(changed, { path: axis.path, value: valueToSet(axis, value.text) });
     return 'data' in applied ? applied.data : changed;
   }, data);
 }
@@ -140,7 +140,8 @@ function overlaps(axis: Axis, others: readonly Axis[], data: unknown): readonly 
 }
 
 function overlap(earlier: string, later: string): boolean {
-  if (choosesBalancer(earlier) && balancerOptionIn(later) !== undefined) return false;
+  const kind = kindChosenAt(earlier);
+  if (kind !== undefined && choiceOptionAt(later)?.kind === kind) return false;
   const [a, b] = [parsePath(earlier), parsePath(later)];
   return a !== undefined && b !== undefined && (startsWith(a, b) || startsWith(b, a));
 }

@@ -22,9 +22,9 @@ import { type KeyPath, parsePath, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf, type Setting } from '../settings.js';
 import { writtenAxes } from './axes.js';
 import { type CellProblems, cellProblems, validAxes as checkAxes, withCell } from './axis-errors.js';
-import { arrangeBalancerAxes } from './balancer-axes.js';
 import { caseNames } from './cases.js';
 import { type AxisCell, combinations, freeGroups, type SweepCell } from './cells.js';
+import { arrangeChoiceAxes } from './choice-axes.js';
 import { BadCondition, type Condition, readCondition } from './condition.js';
 import { type Axis, withValues } from './values.js';
 
@@ -115,7 +115,7 @@ function readAxes(
     seed,
   });
 
-  const arranged = arrangeBalancerAxes(expanded.axes, { ...scenario, choices });
+  const arranged = arrangeChoiceAxes(expanded.axes, { ...scenario, choices });
   const checked = checkAxes(arranged.axes, data);
   return { validAxes: checked.valid, axisErrors: [...expanded.errors, ...arranged.errors, ...checked.errors] };
 }

@@ -21,6 +21,7 @@ import { ADJUSTED_INTERVALS_NOTE } from '../../explain/sweep/difference-text.js'
 import { meansOf, winnerOf } from '../../explain/sweep/sweep-comparison.js';
 import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
 import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.js';
+import { settingsOfCell } from '../../scenario/sweep/cells.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import type { CaseResult, MetricComparison, PolicyComparison, PolicyResult } from './value.js';
@@ -56,7 +57,7 @@ const hasLessHarm = ({ harms }: CaseResult): boolean => harms.some((harm) => win
 export function valueReport(comparison: PolicyComparison, swept: SweptScenario): ReportOfCommand {
   const content = new RunList();
   const runOf = ({ cell }: MetricComparison): number =>
-    content.add(swept.text, [...swept.set, ...Object.entries(cell).map(([path, value]) => ({ path, value }))]);
+    content.add(swept.text, [...swept.set, ...settingsOfCell(cell, swept.axes)]);
   const policies = comparison.policies.toSorted((a, b) => Number(b.isForecaster) - Number(a.isForecaster));
   const replications = new Set(swept.cells.map(({ replication }) => replication)).size;
   const summary = summarySection({ ...comparison, policies }, replications);
