@@ -9,6 +9,7 @@ export const packetLoss = fault({
   explanation: 'they are retransmitted, so the data arrives late',
   options: { ratio: { type: 'ratio', default: 0.05, help: 'fraction of packets that are dropped' } },
   effect: 'degraded',
+  stallUs: (_target, { ratio }) => retransmissionWaitUs(ratio),
   words: {
     noun: "{target}'s packet loss",
     present: "{target}'s network begins to lose packets",
@@ -20,3 +21,11 @@ export const packetLoss = fault({
   },
   inject: ({ network }, target, { ratio }) => network.disturbEgress(target.address.host, { lossRatio: ratio }),
 });
+
+/** About how long one packet in a hundred waits, counting up to four retransmissions. TCP's timeout doubles from 200 ms. */
+function retransmissionWaitUs(lossRatio: number): number {
+  let waitUs = 0;
+  for (let losses = 1, chance = lossRatio; losses <= 4 && chance >= 0.01; losses++, chance *= lossRatio)
+    waitUs = 2 * waitUs + 200_000;
+  return waitUs;
+}
