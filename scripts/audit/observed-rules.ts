@@ -188,6 +188,14 @@ function outageRules(run: Evidence): readonly Rule[] {
         return worst(isDuration(length, longestOutage(run, WHOLE_RUN)), omitsNoOutage(1));
       },
     ],
+    [
+      `With (${COUNT}) brief stalls?, the time without writes adds up to (${DURATION})`,
+      (count, total) =>
+        worst(
+          isCount(count, [1, gaps.length]),
+          isDuration(total, [run.metrics['no_writes']!, run.metrics['no_writes']!]),
+        ),
+    ],
     ['The outage began at ([\\d.]+) s', (at) => hasNoWrite([Number(at), Number(at) + 0.95 * lastLength])],
     ['No write succeeded(?: after ([\\d.]+) s)?', (at) => worst(hasNoWrite([Number(at), run.end]), endsInOutage())],
     [
@@ -230,7 +238,7 @@ export function stuckRequestGrade(run: Evidence, clause: string): Grade | undefi
       'none failed',
     );
   const match = new RegExp(
-    `^a request waited (?:over )?(${DURATION}) (?:at (m\\d+)|for a connection).*?(?:failed with "(.*)")?$`,
+    `^a request waited (?:over )?(${DURATION}) (?:(?:at|for) (m\\d+)|for a connection).*?(?:failed with "(.*)")?$`,
   ).exec(clause);
   if (match === null) return undefined;
   const [, waited, member, error] = match;

@@ -26,6 +26,8 @@ export function stuckText({ request }: StuckClient): string {
 function placeText({ member, effect, wasForwarded }: StuckRequest): string {
   if (member === undefined) return 'for a connection';
   const state = effect && STATES[effect];
+  // A request may never have reached a member that its client has lost.
+  if (effect === 'no-network' || effect === 'no-clients') return `for ${member}, which ${state}`;
   if (state !== undefined) return `at ${member}, which ${state}`;
   return wasForwarded ? `at ${member}, which had forwarded it to the old leader` : `at ${member}`;
 }

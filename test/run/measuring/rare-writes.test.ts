@@ -1,8 +1,11 @@
-/* Between two rare writes, reads show an outage only if the writers would have had it too. */
+/* An outage between two rare writes counts if the writers would have had it, and only then. */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runScenario } from '../../../src/run/index.js';
 import { parseScenario } from '../../../src/scenario/index.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
 
 function noWritesSec(fault: string, further = '', cluster = 'leader: m1'): number {
   const parsed = parseScenario(
@@ -61,4 +64,62 @@ test('the quorum is that of the present voters', () => {
   expect(noWritesSec('at: 27s, target: m2', shrunk.join(), 'members: 5, leader: m1')).toBeCloseTo(2, 1);
   const withoutDead = ['{ at: 2s, action: crash, target: m4 }', removal('8s', 'm4')];
   expect(noWritesSec('at: 27s, target: m2', withoutDead.join(), 'members: 4, leader: m1')).toBe(0);
+});
+
+/** Runs three members, led by m1, for 30 s with the assertion `no_writes < limit`. */
+function gate(limit: string, sections: object) {
+  const file = join(emptyFolder(), 'gate.yaml');
+  const base = { name: 'gate', cluster: { leader: 'm1' }, 'allow-quorum-loss': true, stop: { after: '30s' } };
+  writeFileSync(file, JSON.stringify({ ...base, ...sections, expect: [`no_writes < ${limit}`] }));
+  return invoke('run', file, '--jobs', '1');
+}
+
+const puts = (rate: string) => ({ kind: 'open-loop', operations: 'put', rate, arrivals: 'even' });
+const on = (targets: readonly string[], fault: object) => targets.map((target) => ({ at: '12s', target, ...fault }));
+const slowDisks = (targets: readonly string[], extra: string) => ({
+  workload: puts('0.1/s'),
+  faults: on(targets, { action: 'slow-disk', extra, for: '2s' }),
+});
+
+test.each([
+  ['the leader', ['m1']],
+  ['both followers', ['m2', 'm3']],
+])('a stalled disk of %s between two writes leaves the assertion unchecked', async (_, targets) => {
+  const { exitCode, stdout, stderr } = await gate('2s', slowDisks(targets, '3s'));
+  expect(stdout + stderr).toMatch(/not checked, since too few\s+writes/);
+  expect(exitCode).toBe(1);
+});
+
+test.each([
+  ['the disks are merely slow', '500ms', slowDisks(['m1', 'm2', 'm3'], '50ms')],
+  ['the quorum and the writers can do without the stalled disk', '500ms', slowDisks(['m3'], '3s')],
+])('the assertion passes if %s', async (_, limit, sections) => {
+  expect((await gate(limit, { ...sections, client: { balancer: 'pick-leader' } })).exitCode).toBe(0);
+});
+
+test('the last timeouts at a follower that is cut off are no outage', async () => {
+  const workload = { ...puts('40/s'), count: 600, timeout: '5s' };
+  expect((await gate('200ms', { workload, faults: on(['m2'], { action: 'partition', from: 'all' }) })).exitCode).toBe(
+    0,
+  );
+});
+
+test('writes that are lost at every member are an outage, although the cluster has a quorum', async () => {
+  const faults = on(['m1', 'm2', 'm3'], { action: 'partition', from: 'clients', for: '6s' });
+  const { stdout, exitCode } = await gate('3s', { workload: { ...puts('1/s'), timeout: '1s' }, faults });
+  expect(stdout).toMatch(/No write succeeded for [5-9]/);
+  expect(exitCode).toBe(1);
+});
+
+test('a verdict gives no_writes too, if that includes stalls that are too brief to be listed', async () => {
+  const faults = ['250ms', '700ms'].map((length, i) => ({
+    at: `${5 + 5 * i}s`,
+    action: 'pause',
+    target: 'm1',
+    for: length,
+  }));
+  const { stdout } = await gate('5s', { workload: puts('50/s'), faults });
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    /No write succeeded for 70\d ms\..* With one brief stall, the time without writes adds up to 95\d ms\./,
+  );
 });

@@ -97,7 +97,7 @@ test('the verdict can name a plug-in fault as the cause', { tags: 'long' }, asyn
 
 test('a run with an outage explains both longest_gap and no_writes', async () => {
   const { stdout } = await invoke('run', written(), '--jobs', '1');
-  expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: Time in which writes /m);
+  expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: Time in which no leader /m);
 });
 
 test('the verdict on a failed assertion appears only once if stderr is redirected to stdout', {
