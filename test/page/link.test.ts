@@ -37,6 +37,13 @@ describe('a playground link', () => {
     for (const seed of SEEDS) await fc.assert(roundTrip, { seed });
   });
 
+  test("hides the secrets in a scenario's comments", async () => {
+    const text = '# https://bob:hunter2@example.org/\nname: a';
+    const hidden = text.replace('bob:hunter2', '***');
+    const opened = await unpackRun(await packRun({ text, pinned: text, atS: 0, version: '9.0.0' }));
+    expect(opened).toMatchObject({ text: hidden, pinned: hidden });
+  });
+
   test('appends a sweep to the 1.1.0 format, so that older playgrounds can still open the run', async () => {
     const packed = await packRun({ text: 'name: a', atS: 1, version: '9.0.0', sweep: BLANK_FORM });
     const content = JSON.parse(inflateSync(Buffer.from(packed.slice(1), 'base64url')).toString());

@@ -4,6 +4,7 @@
  */
 import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.js';
 import { withWritten } from '../../explain/sentence/splice.js';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
 import { namedFiles, parseScenario } from '../../scenario/parse.js';
 import { type KeyPath, valueAt } from '../../scenario/path.js';
 import { readForm, type SweepForm } from '../sweep/form.js';
@@ -47,9 +48,14 @@ const FIRST_FORMAT = '1';
 /** Begins the pinned scenario of a paired comparison. To earlier pages, it is a comment. */
 const PAIRED = '# etcdsim: paired\n';
 
+/** What others may see of a run. */
+export function withoutSecrets(run: SharedRun): SharedRun {
+  return { ...run, text: withoutCommentSecrets(run.text), pinned: run.pinned && withoutCommentSecrets(run.pinned) };
+}
+
 /** Packs a run into characters that a URL may contain. */
 export async function packRun(run: SharedRun): Promise<string> {
-  const { text, atS, pinned = '', version, question = '', hidesAnswer, sweep } = run;
+  const { text, atS, pinned = '', version, question = '', hidesAnswer, sweep } = withoutSecrets(run);
   // Earlier pages ignore the items that they do not know, and take an empty text for none. So they still open the run.
   const more: unknown[] = [];
   if (pinned || question || sweep) more.push(pinned && run.isPaired ? PAIRED + pinned : pinned);

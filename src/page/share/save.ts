@@ -2,11 +2,13 @@
  * Downloads from the page. A saved *report* is a copy of this single-file page with the scenario embedded as JSON.
  * `content` is that JSON if the running page is itself a report.
  */
+
 import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
 import { runSection } from '../../explain/report/run-section.js';
 import type { ReportSection, SectionCell } from '../../explain/report/section.js';
 import { sweepReport } from '../../explain/sweep/sweep-report.js';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
 import { content } from '../report/content.js';
 import { type PlayedRun, session } from '../session.js';
 import { plainVerdict } from '../shown-run.js';
@@ -16,6 +18,7 @@ import { plan } from '../sweep/shown-sweep.js';
 import { findings } from '../verdict/experiments.js';
 import { headlineOf } from '../verdict/headline.js';
 import type { SharedRun } from './link.js';
+import { withoutSecrets } from './link.js';
 import { shownRun } from './question.js';
 
 /** A report that the page saves has all that a link would have. */
@@ -45,9 +48,9 @@ export function saveReport(run: PlayedRun): void {
   // The scenario may be newer than the run.
   const isOfThisRun = shared?.text === run.text;
   const own: SavedContent = {
-    shared,
+    shared: shared && withoutSecrets(shared),
     version: __BUILD__,
-    scenarios: [shared?.text ?? run.text],
+    scenarios: [withoutCommentSecrets(shared?.text ?? run.text)],
     runs: [
       {
         scenario: 0,

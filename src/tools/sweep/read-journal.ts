@@ -12,6 +12,7 @@ import { commandShape } from '../../cli/repeating/recorded-command.js';
 import { count, fitting, isObject, list, object, text } from '../../engine/shape.js';
 import { fromFirstFormat, withStoredVerdict } from '../../migrations/journal.js';
 import { areStartConditions } from '../../run/start-conditions.js';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 
@@ -71,7 +72,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
   }
   return {
     identity: identity as unknown as SweepIdentity,
-    source: source as ScenarioCopy,
+    source: withoutSecrets(source as ScenarioCopy),
     completed: entries
       .filter(({ index }) => index !== undefined)
       .map(({ sweep: _, ...result }) => withStoredVerdict(result as unknown as CellResult)),
@@ -79,6 +80,15 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
     finished: entries.some(({ finished }) => finished === true),
     hasFailed: entries.some(({ failed }) => failed === true),
   };
+}
+
+/** Up to 2.1.0, a journal had the comments of its scenario as they were written. */
+function withoutSecrets({ command, ...copy }: ScenarioCopy): ScenarioCopy {
+  const cleaned = <Of extends { readonly text: string }>(of: Of): Of => ({
+    ...of,
+    text: withoutCommentSecrets(of.text),
+  });
+  return { ...cleaned(copy), command: command && { ...command, scenarios: command.scenarios.map(cleaned) } };
 }
 
 // Validators for the header. Each returns a list of problems. A key that ends in `?` is optional.
