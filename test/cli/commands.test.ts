@@ -247,6 +247,7 @@ describe('sweep', () => {
       'ratio.svg',
       'runs.csv',
       'runs.parquet',
+      'summary.md',
       'sweep.csv',
       'sweep.json',
       'sweep.svg',

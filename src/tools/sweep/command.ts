@@ -62,7 +62,7 @@ export const sweepCommand = () =>
     .addOption(formatOption())
     .addOption(
       outOption(
-        'sweep.json, .csv and .svg, paper.svg, ratio.svg and ratio-paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)',
+        'summary.md, sweep.json, .csv and .svg, paper.svg, ratio.svg and ratio-paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)',
       ),
     )
     .addOption(reportOption('a summary, a chart and a table whose values link to their runs'))

@@ -1,0 +1,76 @@
+/* `summary.md` of a sweep: its conclusion, and for each metric a table of every cell's mean with its confidence interval. */
+
+import { summaries } from '../../analysis/sweep/summaries.js';
+import { failuresNote } from '../../explain/report/successful-latency.js';
+import { sweepAnswer } from '../../explain/sweep/sweep-answer.js';
+import { analysisOf, baselineIn, type SweptScenario } from '../../explain/sweep/swept-scenario.js';
+import { shortNames } from '../../report/cells.js';
+import { markdownTable, markdownText } from '../../report/markdown.js';
+import {
+  censoringText,
+  columnDecimals,
+  groupsText,
+  ratioTexts,
+  STAR_NOTE,
+  unitSuffix,
+  withInterval,
+} from '../../report/numbers.js';
+import { headlinesOf, inReadingOrder } from '../../run/measuring/metrics.js';
+import { sentences } from '../../words/list.js';
+import { countText } from '../../words/number.js';
+import { inReadableUnits } from './text.js';
+
+/** Yields the text in pieces. @param asked the metrics of `--metrics`; default: the key metrics */
+export function* sweepSummary(swept: SweptScenario, asked: readonly string[] | undefined): Iterable<string> {
+  const { name, cells, planned = [] } = swept;
+  const metrics = [
+    ...new Set([analysisOf(swept).focus.metric, ...(asked ? inReadingOrder(asked) : headlinesOf(cells))]),
+  ];
+  const { answer, summary, caveats } = sweepAnswer(swept, metrics);
+  const isPartial = planned.length > cells.length;
+  const paragraphs = [
+    isPartial ? `This covers only ${countText(cells.length)} of the sweep's ${countText(planned.length)} runs.` : '',
+    sentences(answer, summary),
+    caveats,
+    "Each table has the mean of a cell's runs, ± its 95 % confidence interval. A single run has no interval.",
+  ];
+  yield `# ${markdownText(name)}\n\n${paragraphs.filter(Boolean).map(markdownText).join('\n\n')}\n`;
+  for (const metric of metrics) yield sectionOf(swept, metric);
+}
+
+function sectionOf(swept: SweptScenario, metric: string): string {
+  const baseline = baselineIn(swept);
+  const rows = inReadableUnits([...summaries(swept.cells, { names: [metric], baseline })]);
+  if (rows.length === 0) return '';
+  const paths = swept.axes.map(({ path }) => path);
+  const decimals = columnDecimals(rows);
+  const ratios = ratioTexts(
+    rows.map(({ cell, ratio }) => (cell[baseline?.axis ?? ''] === baseline?.value ? undefined : ratio)),
+  );
+  const notes = rows.map((row) =>
+    [(row.unfinished ?? row.missing) && censoringText(row), row.groups && groupsText(row.groups, unitSuffix(row.unit))]
+      .filter(Boolean)
+      .join('; '),
+  );
+
+  // Each column is its heading, followed by its values.
+  const columns = [
+    ...shortNames(paths).map((heading, i) => [heading, ...rows.map(({ cell }) => cell[paths[i]!] ?? '')]),
+    ['mean', ...rows.map((row) => withInterval(row, decimals))],
+    ['runs', ...rows.map(({ n }) => String(n))],
+  ];
+  if (rows.some(({ ratio }) => ratio)) columns.push([`ratio to ${baseline!.value}`, ...ratios]);
+  if (notes.some(Boolean)) columns.push(['note', ...notes]);
+  const line = (i: number): string[] => columns.map((column) => markdownText(column[i]!));
+  const table = markdownTable(
+    line(0),
+    rows.map((_, i) => line(i + 1)),
+  );
+  const footer = [failuresNote(swept.cells, metric), rows.some(({ notInjected }) => notInjected) ? STAR_NOTE : ''];
+  const parts = [
+    `## ${markdownText(`${metric} (${rows[0]!.unit})`)}`,
+    table.join('\n'),
+    ...footer.filter(Boolean).map(markdownText),
+  ];
+  return `\n${parts.join('\n\n')}\n`;
+}
