@@ -143,6 +143,8 @@ export interface SweepAxis {
   readonly values: readonly string[];
   /** Set for a range whose values are spaced by factors. */
   readonly isLogarithmic?: true;
+  /** Only in `ParseOptions.vary`: it stands where the file's axis of the same path stood, instead of after the file's axes. */
+  readonly keepsPlace?: true;
   /** Set if the values are the names of cases: what each case sets, by path. */
   readonly cases?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }

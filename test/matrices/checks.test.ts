@@ -85,8 +85,8 @@ const USES: Record<string, (scenario: string[], out: string) => Promise<Outcome>
   'sweep in a shard': (scenario, out) => call('sweep', ...scenario, ...BALANCERS, '--out', out, '--shard', '2/2'),
   'sweep and merge': async (scenario, out) => {
     const shard = await call('sweep', ...scenario, ...BALANCERS, '--out', out, '--shard', '1/1');
-    // A violated invariant leaves nothing to merge, and --expect applies to one command only.
-    return /violated/.test(shard.stderr) || scenario.includes('--expect') ? shard : invoke('merge', out);
+    // A violated invariant leaves nothing to merge.
+    return /violated/.test(shard.stderr) ? shard : invoke('merge', out);
   },
   compare: (scenario) => call('compare', ...scenario, ...BALANCERS, '--replications', '2'),
   'compare designs': (scenario) =>

@@ -94,10 +94,7 @@ const plainRunScope: Scope = (assertion) =>
 const REPLACED: OutOfScope = { reason: 'replaced by the expect of a case or an axis' };
 
 /** Such an assertion still accepts lost requests and refused operations in the shard's runs, as it will in `merge`. */
-const LEFT_TO_MERGE: OutOfScope = {
-  reason: 'it needs the runs of all shards, so etcdsim merge checks it',
-  hint: "merge checks only the scenario's assertions, so add it to expect in the scenario",
-};
+const LEFT_TO_MERGE: OutOfScope = { reason: 'it needs the runs of all shards, so etcdsim merge checks it' };
 
 /** The scope of a sweep. A shard has only some runs of each cell, so it cannot check an assertion that tolerates failed runs. */
 export function sweepScope({ shard, replications }: SweepPlan): Scope {
@@ -133,7 +130,7 @@ export async function assertionsOf(
       throw new UsageError(`--expect '${text}': expected ${assertion.expected}`, assertion.hint);
     }
     const outOfScope = isReplaced ? REPLACED : scope(assertion);
-    if (isGiven && outOfScope !== undefined) throw uncheckable(assertion, outOfScope);
+    if (isGiven && outOfScope !== undefined && outOfScope !== LEFT_TO_MERGE) throw uncheckable(assertion, outOfScope);
     return { assertion: { ...assertion, ...where }, isGiven, outOfScope };
   };
 

@@ -214,7 +214,7 @@ function readFlags(source: ScenarioSource, flags: Flags & Pick<RunToRepeat, 'exp
 function simulatedSettings({ text, shownAs }: ScenarioSource, set: readonly Setting[], choices: Choices) {
   const parsed = parseScenario(text, shownAs, { set, choices, sweep: 'ignored' });
   if (!parsed.ok) return { errors: parsed.errors.map(({ message }) => message) };
-  const { sweep: _, ...settings } = parsed.scenario;
+  const { sweep: _sweep, expect: _expect, ...settings } = parsed.scenario;
   return settings;
 }
 

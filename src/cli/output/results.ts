@@ -10,6 +10,7 @@ import type { Colors } from '../../report/table.js';
 import type { OutputFormat } from '../arguments.js';
 import { machineJson } from './manifest.js';
 import { checkOutFolder } from './out-files.js';
+import type { Copies } from './out-folder/copies-folder.js';
 import type { Replacement, ResultFiles } from './out-folder/replace-results.js';
 import { print, printStderr, printText, styleOf } from './output.js';
 import { ReportFile } from './report-file.js';
@@ -39,6 +40,8 @@ type OutOptions = { readonly [Name in 'out' | 'report' | 'junit' | 'openmetrics'
 /** The folder that `--out` names, if it is given. */
 export class OutFolder {
   readonly folder: string | undefined;
+  /** The copies of plug-ins that go into the folder with the results. */
+  copies: Copies | undefined = undefined;
   private readonly options: OutOptions;
   private readonly replacement: Replacement;
   private readonly startedMs = Date.now();
@@ -75,15 +78,22 @@ export class OutFolder {
   ): Promise<void> {
     const { folder, startedMs } = this;
     if (folder === undefined) return;
-    const replacement = { ...this.replacement, ...more };
-    const all = { ...files, 'machine.json': machineJson(startedMs, machine) };
+    const { texts = new Map<string, string>(), originals = [] } = this.copies ?? {};
+    const subfolder =
+      this.copies && (await (await import('./out-folder/copies-folder.js')).freeCopiesFolder(folder, this.copies));
+    const copies = Object.fromEntries([...texts].map(([name, text]) => [`${subfolder}/${name}`, text]));
+    const given = { ...this.replacement, ...more };
+    const replacement = { ...given, inputs: [...(given.inputs ?? []), ...originals] };
+    const all = { ...files, ...copies, 'machine.json': machineJson(startedMs, machine) };
     const hadResults = existsSync(join(folder, 'manifest.json'));
     await (await import('./out-folder/replace-results.js')).replaceResults(folder, all, replacement);
+    // A file that a plug-in imports may be private.
+    if (texts.size > 0) printStderr(`copied to ${join(folder, subfolder!)}: ${[...texts.keys()].join(', ')}`);
     printStderr(`written: ${folder}`);
     if (!hadResults || replacement.accumulates) return;
 
     // The folder held earlier results. Name the leftover files, which could be mistaken for a part of the new results.
-    const { inputs = [], drafts = [], retained = [] } = replacement;
+    const { inputs, drafts = [], retained = [] } = replacement;
     const { report, junit, openmetrics, tla } = this.options;
     const own = [...Object.keys(all), ...drafts, ...retained].map((name) => join(folder, name));
     const paths = [...own, ...inputs, report, junit, openmetrics, tla].filter((path) => path !== undefined);

@@ -8,23 +8,44 @@
 
 import { basename, isAbsolute } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import type { SweepAxis } from '../../scenario/index.js';
 import { UsageError } from '../failure.js';
 import { printStderr } from '../output/output.js';
+import type { OutFolder } from '../output/results.js';
 import { isManifest, readScenario, type ScenarioSource, type ValidScenario } from '../scenario-file.js';
-import { combinedOptions, type RecordedCommand, typedOptionsOf, valuesOf } from './recorded-command.js';
+import {
+  combinedOptions,
+  optionsInForceNote,
+  type RecordedCommand,
+  typedOptionsOf,
+  usableOptions,
+  valuesOf,
+} from './recorded-command.js';
+import type { OpenedManifest } from './stored-manifest.js';
 
 export interface Request<Options> {
   readonly sources: readonly ScenarioSource[];
   readonly options: Options;
-  /** The `command` for the manifest of the results. @param valid the loaded scenario of each source */
-  record(valid: readonly ValidScenario[]): Promise<RecordedCommand>;
+  /**
+   * Gives the `command` for the manifest of the results, and adds the copies of the plug-ins to their folder. Undefined without `--out`.
+   *
+   * @param valid the loaded scenario of each source
+   */
+  record(valid: readonly ValidScenario[], out: OutFolder): Promise<RecordedCommand | undefined>;
+}
+
+interface GivenOptions {
+  readonly runPlugIns?: true;
+  readonly out?: string;
+  readonly report?: string;
+  readonly vary?: readonly SweepAxis[];
 }
 
 /**
  * @param command the running command
  * @param define makes the same command anew, to read recorded options
  */
-export async function requestOf<Options extends { readonly runPlugIns?: true }>(
+export async function requestOf<Options extends GivenOptions>(
   names: readonly string[],
   given: Options,
   command: CommandUnknownOpts,
@@ -32,8 +53,7 @@ export async function requestOf<Options extends { readonly runPlugIns?: true }>(
 ): Promise<Request<Options>> {
   const givenOptions = typedOptionsOf(command);
   const sources: ScenarioSource[] = [];
-  let recorded: readonly string[] = [];
-  let shard: readonly string[] = [];
+  const manifests: OpenedManifest[] = [];
   for (const name of names) {
     const source = readScenario(name);
     if (!isManifest(source)) {
@@ -45,8 +65,7 @@ export async function requestOf<Options extends { readonly runPlugIns?: true }>(
     const runsPlugIns = given.runPlugIns === true;
     const stored = openManifest(source, { repeatedBy, givenOptions, runsPlugIns, say: printStderr });
     sources.push(...stored.sources);
-    recorded = stored.options;
-    shard = stored.shard === undefined ? [] : [`--shard=${stored.shard}`];
+    manifests.push(stored);
   }
   if (sources.length > 1 && command.name() !== 'compare') {
     throw new UsageError(
@@ -55,23 +74,59 @@ export async function requestOf<Options extends { readonly runPlugIns?: true }>(
     );
   }
 
+  const requestWith = (options: Options, typed: readonly string[]): Request<Options> => ({
+    sources,
+    options,
+    record: async (valid, out) => (out.folder === undefined ? undefined : recordOf(sources, { valid, typed, out })),
+  });
+  const stored = manifests.at(-1);
+  if (stored === undefined) return requestWith(given, combinedOptions([], givenOptions));
+
+  // Combine the recorded options with the given ones, and say which recorded ones are left.
   const { withFullPaths } = await import('../../scenario/index.js');
   const fullPath = (path: string): string => withFullPaths([{ path, value: '' }], sources[0]!.text)[0]!.path;
-  const typed = combinedOptions(recorded, givenOptions, recorded.length > 0 ? fullPath : undefined);
-  const isRepeated = recorded.length + shard.length > 0;
-  const options = isRepeated ? { ...valuesOf(shard, define()), ...given, ...valuesOf(typed, define()) } : given;
-  return { sources, options, record: (valid) => recordOf(sources, valid, typed) };
+  const typed = combinedOptions(usableOptions(stored.options, given), givenOptions, fullPath);
+  const shard = stored.shard === undefined || 'shard' in given ? [] : [`--shard=${stored.shard}`];
+  const inForce = [
+    ...typed.filter((each) => !givenOptions.includes(each)),
+    ...manifests.flatMap(({ assertions }) => assertions.map((text) => `--expect=${text}`)),
+    ...shard,
+  ];
+  if (inForce.length > 0) printStderr(optionsInForceNote(inForce));
+  const cleared = { where: undefined, expect: undefined };
+  const options: Options = { ...given, ...cleared, ...valuesOf([...typed, ...shard], define()) };
+  const vary = options.vary && withPlacesKept(options.vary, stored.axes, fullPath);
+  return requestWith({ ...options, vary }, typed);
+}
+
+/** Axes of `--vary` usually follow those of the scenario. This marks each one that has to stay among them, to keep the recorded order. */
+function withPlacesKept(
+  vary: readonly SweepAxis[],
+  recorded: OpenedManifest['axes'],
+  fullPath: (path: string) => string,
+): readonly SweepAxis[] {
+  const paths = vary.map(({ path }) => fullPath(path));
+  return vary.map((axis, i) => {
+    const place = recorded.findIndex(({ path, isInScenario }) => isInScenario && path === paths[i]);
+    const wouldPrecede = ({ path, isInScenario }: (typeof recorded)[number]): boolean =>
+      paths.includes(path) ? paths.indexOf(path) < i : isInScenario;
+    return place >= 0 && recorded.slice(place + 1).some(wouldPrecede) ? { ...axis, keepsPlace: true } : axis;
+  });
 }
 
 async function recordOf(
   sources: readonly ScenarioSource[],
-  valid: readonly ValidScenario[],
-  options: readonly string[],
+  { valid, typed, out }: { valid: readonly ValidScenario[]; typed: readonly string[]; out: OutFolder },
 ): Promise<RecordedCommand> {
-  const { recordedFiles } = await import('./recorded-files.js');
+  const [{ recordedFiles }, { copiesOf }] = await Promise.all([
+    import('./recorded-files.js'),
+    import('./plug-in-copies.js'),
+  ]);
   const scenarios = sources.map(({ shownAs, text }) => ({
     name: isAbsolute(shownAs) ? basename(shownAs) : shownAs,
     text,
   }));
-  return { options, scenarios, ...recordedFiles(sources, valid) };
+  const { copies, recorded } = copiesOf(sources, valid) ?? {};
+  out.copies = copies;
+  return { options: typed, scenarios, ...recordedFiles(sources, valid), ...(recorded && { copies: recorded }) };
 }

@@ -4,18 +4,19 @@
  * A manifest has one *entry*, or, from `compare`, one for each scenario or design. Each entry has its scenario's settings after `--set`.
  * Since 2.1, the first also has the `command` (recorded-command.ts), which repeats the results byte for byte. Without it, the
  * options are derived from the entries.
- *
- * A manifest looks like data, so none of its plug-ins is loaded unless the user allows it, and its hash is right.
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { count, fitting, isObject, list, object, type Shaped, text } from '../../engine/shape.js';
+import { choiceOptionAt } from '../../scenario/choice-options.js';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
 import { UsageError } from '../failure.js';
 import { isNewerFormat, settingsFingerprint } from '../output/manifest.js';
 import { version } from '../package-info.js';
 import type { ScenarioSource } from '../scenario-file.js';
-import { commandShape, optionName, type RecordedFile } from './recorded-command.js';
-import { type PlugInHashes, plugInBeside, relocation } from './recorded-files.js';
+import { warnOfDroppedOptions } from './dropped-options.js';
+import { commandShape, optionName, type RecordedFile, valuesOfOption } from './recorded-command.js';
+import { ManifestFiles } from './recorded-files.js';
 
 const entryShape = object({
   'format?': text,
@@ -50,6 +51,10 @@ interface Use {
 export interface OpenedManifest {
   readonly sources: readonly ScenarioSource[];
   readonly options: readonly string[];
+  /** The recorded values of `--expect` that have been added to the scenarios, because the other options do not apply. */
+  readonly assertions: readonly string[];
+  /** The axes whose order the user can choose, in the order of the results. */
+  readonly axes: readonly { readonly path: string; readonly isInScenario: boolean }[];
   /** The shard that it describes, such as `2/8`. */
   readonly shard: string | undefined;
 }
@@ -71,23 +76,38 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
   if (isRepeated && command === undefined)
     use.say(`note: ${path} does not record options such as --metrics, --expect and --drills; give them again`);
 
-  const relocated = relocation(path, command?.files ?? dataFilesOf(first));
+  const { relocated, locatePlugIn } = filesOf(path, entries, use);
   const isExact = isRepeated && command !== undefined;
   const takesAxes = use.repeatedBy !== undefined && use.repeatedBy !== 'run';
-  const scenarios = isExact ? command.scenarios : entries.map((entry) => scenarioOf(entry, path, takesAxes));
+  const keepsAssertions = !isExact && valuesOfOption('expect', use.givenOptions).length === 0;
+  const assertions = keepsAssertions ? valuesOfOption('expect', command?.options ?? []) : [];
+  const scenarios = isExact
+    ? command.scenarios
+    : entries.map((entry) => scenarioOf(entry, { path, takesAxes, assertions }));
   const options = isExact ? command.options : isRepeated || takesAxes ? derivedOptions(entries, path, use) : [];
-  const locatePlugIn = plugInLocator(path, first, use);
-  return {
-    sources: scenarios.map(({ name, text }) => ({
+  const sources = scenarios.map(({ name, text: stored }, i): ScenarioSource => {
+    const text = relocated(withoutCommentSecrets(stored));
+    return {
       argument: path,
       path: join(dirname(path), basename(name)),
       shownAs: name,
-      text: relocated(text),
-      locatePlugIn,
-    })),
-    options: options.map(relocated),
-    shard: isRepeated ? first.shard : undefined,
-  };
+      text,
+      locatePlugIn: (file) => locatePlugIn(file, isExact ? i : undefined),
+      onLoaded(valid) {
+        const axes = use.repeatedBy === 'run' ? [] : valid.scenario.sweep.axes;
+        warnOfDroppedOptions({ version: first.version, text, axes }, valid);
+      },
+    };
+  });
+  const shard = isRepeated ? first.shard : undefined;
+  return { sources, options: options.map(relocated), assertions, axes: orderedAxes(first), shard };
+}
+
+/** Sampled axes, and those of a balancer's or variant's options, get their places from the sweep. */
+function orderedAxes({ axes = [], scenario }: Entry): OpenedManifest['axes'] {
+  const { samples, axes: own = {} } = Object(scenario['sweep']);
+  const ordered = samples === undefined ? axes.filter(({ path }) => !choiceOptionAt(path)) : [];
+  return ordered.map(({ path }) => ({ path, isInScenario: Object.hasOwn(Object(own), path) }));
 }
 
 function entriesIn({ path, text: json }: ScenarioSource): readonly Entry[] {
@@ -123,13 +143,17 @@ function dataFilesOf({ files = {} }: Entry): readonly RecordedFile[] {
 }
 
 /** An entry's settings as a scenario file. A design is one cell of a sweep, so it loses the sweep. */
-function scenarioOf({ scenario, seed, design }: Entry, path: string, takesAxes: boolean) {
+function scenarioOf(
+  { scenario, seed, design }: Entry,
+  { path, takesAxes, assertions }: { path: string; takesAxes: boolean; assertions: readonly string[] },
+) {
   // A design may be called `3 members`, which is not a valid name for a scenario.
   const name = design
     ?.replace(/^(?![a-z])/i, 'design-')
     .replace(/[^\w.-]+/g, '-')
     .slice(0, 63);
   const settings: Record<string, unknown> = { ...scenario, ...(seed && { seed }), ...(name && { name }) };
+  if (assertions.length > 0) settings['expect'] = [...new Set([scenario['expect'] ?? [], assertions].flat())];
   // Without the axes of `--vary`, a sweep's samples may have nothing to be drawn from.
   if (design || !(takesAxes || Object(scenario['sweep']).axes)) delete settings['sweep'];
   return { name: path, text: JSON.stringify(settings, undefined, 2) };
@@ -167,30 +191,28 @@ function derivedOptions(entries: readonly Entry[], manifest: string, use: Use): 
   ];
 }
 
-/** Every plug-in that the command is about to load passes through the function that this returns. */
-function plugInLocator(
-  path: string,
-  { command, files }: Entry,
-  { givenOptions, runsPlugIns, say }: Use,
-): (file: string) => string {
-  const ownFiles = new Set(
+/** Finds the manifest's files. Every plug-in that the command is about to load passes through `locatePlugIn`. */
+function filesOf(path: string, entries: readonly Entry[], { givenOptions, runsPlugIns, say }: Use) {
+  const first = entries[0]!;
+  const { command, files: hashes } = first;
+  const givenFiles = new Set(
     givenOptions.flatMap((typed) => [typed.replace(/^[^=]*=/, ''), ...typed.split(/[=,\s"[\]{}]/)]),
   );
-  const hashes: PlugInHashes = command
-    ? { withImports: command.plugIns }
-    : files && { ofOwnFiles: Object.values(files) };
+  const plugIns = entries.flatMap(({ scenario }) => scenario['plug-ins'] ?? []).map(String);
+  const files = new ManifestFiles(path, {
+    dataFiles: command?.files ?? dataFilesOf(first),
+    plugIns: plugIns.filter((file) => !givenFiles.has(file)),
+    command,
+    olderHashes: hashes && Object.values(hashes),
+    runsPlugIns,
+  });
   const located = new Map<string, string>();
-  const locate = (file: string): string => {
-    if (ownFiles.has(file)) return resolve(file);
-    const found = plugInBeside(path, file, hashes);
-    if (!runsPlugIns) {
-      throw new UsageError(
-        `${path}: needs the plug-in ${basename(file)}, whose code would run with your privileges`,
-        'if you trust that file, add --run-plug-ins',
-      );
-    }
-    if (hashes === undefined) say(`warning: ${path} has no hash of ${basename(file)}, so a change would go unnoticed`);
-    return found;
-  };
-  return (file) => located.getOrInsertComputed(file, locate);
+  const locatePlugIn = (file: string, scenario: number | undefined): string =>
+    located.getOrInsertComputed(`${scenario} ${file}`, () => {
+      if (givenFiles.has(file)) return resolve(file);
+      const found = files.plugIn(file, scenario);
+      if (!command && !hashes) say(`warning: ${path} has no hash of ${basename(file)}, so a change would go unnoticed`);
+      return found;
+    });
+  return { relocated: files.relocation(), locatePlugIn };
 }

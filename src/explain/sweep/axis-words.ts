@@ -14,7 +14,7 @@ import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { pathsSetBy } from '../../scenario/sweep/cases.js';
-import { valueToSet } from '../../scenario/sweep/cells.js';
+import { valueToSet } from '../../scenario/sweep/cell-settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';

@@ -14,7 +14,7 @@ import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.js
 import { groupBy } from '../../engine/index.js';
 import { censoringText, decimalsFor, groupsText, misleadingMeanText, unitSuffix } from '../../report/numbers.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
-import { settingsOfCell } from '../../scenario/sweep/cells.js';
+import { settingsOfCell } from '../../scenario/sweep/cell-settings.js';
 import { capital, sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { metricTitle } from '../report/metric-words.js';

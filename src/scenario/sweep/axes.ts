@@ -61,18 +61,19 @@ export function writtenAxes(
 ): readonly WrittenAxis[] {
   const written = valueAt(data, ['sweep', 'axes']);
   const entries = Object.entries(typeof written === 'object' && written !== null ? written : {});
+  const ofFlag = (axis: SweepAxis): WrittenAxis =>
+    axisOfFlag(caseNames(data, axis.path) ? { ...axis, values: axis.values.map(unquoted) } : axis);
   const axes: WrittenAxis[] = [];
+  const last = new Set(vary);
   for (const [path, content] of entries.slice(0, MAX_AXES)) {
-    const isVaried = vary.some((axis) => axis.path === path);
+    const varied = vary.find((axis) => axis.path === path);
+    if (varied?.keepsPlace && last.delete(varied)) axes.push(ofFlag(varied));
     const isSet = settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path);
-    if (isVaried || isSet) continue;
+    if (varied !== undefined || isSet) continue;
     const axis = axisOfScenario(path, content, { document, data, settings });
     if (axis !== undefined) axes.push(axis);
   }
-  const ofFlags = vary.map((axis) =>
-    caseNames(data, axis.path) ? { ...axis, values: axis.values.map(unquoted) } : axis,
-  );
-  return [...axes, ...ofFlags.map(axisOfFlag)];
+  return [...axes, ...[...last].map(ofFlag)];
 }
 
 interface WrittenScenario {

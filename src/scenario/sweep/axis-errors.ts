@@ -15,7 +15,8 @@ import { type Problem, toError } from '../issues.js';
 import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
 import { pathsSetBy } from './cases.js';
-import { type AxisCell, valueToSet } from './cells.js';
+import { valueToSet } from './cell-settings.js';
+import type { AxisCell } from './cells.js';
 import {
   axisBelowMisplacedKey,
   axisInListItem,

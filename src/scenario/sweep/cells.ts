@@ -7,10 +7,7 @@
  * Example: the listed axis `members: [3, 5]`, and 50 samples of `delay` and `loss`, give 2 x 50 cells, not 2 x 50 x 50.
  */
 
-import { withDefaultsSpelledOut } from '../bare-names.js';
-import type { SweepAxis, SweepConfig } from '../config.js';
-import { readYamlValue } from '../document.js';
-import { parsePath } from '../path.js';
+import type { SweepConfig } from '../config.js';
 import type { Axis } from './values.js';
 
 /** One cell of a sweep. It maps the path of each axis to a value, as written: `{ 'cluster.members': '3' }`. */
@@ -21,33 +18,6 @@ export function cellsOf({ axes, cells }: Pick<SweepConfig, 'axes' | 'cells'>): r
   if (cells !== undefined) return cells;
   const groups = axes.map(({ path, values }) => values.map((value) => [[path, value] as const]));
   return combinations(groups).map((cell) => Object.fromEntries(cell));
-}
-
-/** The settings that turn a scenario into one cell of its sweep. They mean the same in `--set`, where there are no axes. */
-export function settingsOfCell(cell: SweepCell, axes: readonly SweepAxis[]): { path: string; value: string }[] {
-  return Object.entries(cell).map(([path, value]) => {
-    const axis = axes.find((each) => each.path === path);
-    return { path, value: axis === undefined ? value : valueToSet(axis, value) };
-  });
-}
-
-/** A sweep sets each value many times. */
-const spelledOutValues = new WeakMap<object, ReadonlyMap<string, string>>();
-
-/** The value of an axis as it is, unless it has a bare name that means the defaults (bare-names.ts). */
-export function valueToSet(axis: SweepAxis | Axis, value: string): string {
-  if (!spelledOutValues.has(axis)) {
-    const path = parsePath(axis.path) ?? [];
-    const texts = [...new Set(axis.values.map((each) => (typeof each === 'string' ? each : each.text)))];
-    const hasMaps = axis.cases === undefined && texts.some((text) => text.includes(':'));
-    const values = hasMaps ? texts.map((text) => Reflect.get(readYamlValue(text, path), 'value') as unknown) : [];
-    const changed = values.flatMap((each, i) => {
-      const spelledOut = withDefaultsSpelledOut(each, path, values);
-      return spelledOut === each ? [] : [[texts[i]!, JSON.stringify(spelledOut)] as const];
-    });
-    spelledOutValues.set(axis, new Map(changed));
-  }
-  return spelledOutValues.get(axis)!.get(value) ?? value;
 }
 
 /** A cell while the sweep is read, with the source position of each value for errors. */

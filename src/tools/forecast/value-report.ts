@@ -21,7 +21,7 @@ import { ADJUSTED_INTERVALS_NOTE } from '../../explain/sweep/difference-text.js'
 import { meansOf, winnerOf } from '../../explain/sweep/sweep-comparison.js';
 import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
 import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.js';
-import { settingsOfCell } from '../../scenario/sweep/cells.js';
+import { settingsOfCell } from '../../scenario/sweep/cell-settings.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import type { CaseResult, MetricComparison, PolicyComparison, PolicyResult } from './value.js';

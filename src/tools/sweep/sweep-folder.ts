@@ -30,6 +30,12 @@ interface FolderHeader extends JournalHeader {
   readonly invocation?: Invocation | undefined;
 }
 
+interface Start extends Pick<ResumedSweep, 'isComplete'> {
+  readonly resume: boolean;
+  /** Called with the identity of the journal that is to be resumed, before it is compared with this sweep's. */
+  readonly onResume: (stored: SweepIdentity) => void;
+}
+
 export class SweepFolder {
   /** The finished runs that `start` has resumed from an existing journal. */
   completed: readonly CellResult[] = [];
@@ -71,13 +77,14 @@ export class SweepFolder {
    *
    * @throws UsageError if `resume` finds another sweep's runs, or if unfinished work would be lost
    */
-  async start({ resume, isComplete }: Pick<ResumedSweep, 'isComplete'> & { readonly resume: boolean }): Promise<void> {
+  async start({ resume, isComplete, onResume }: Start): Promise<void> {
     const { identity, invocation } = this.header;
     const inFolder = await readJournal(join(this.path, JOURNAL));
     const inSubfolder = await readJournal(join(this.path, UNFINISHED, JOURNAL));
     const latest = inSubfolder ?? inFolder;
     if (latest !== undefined) {
       const folder = inSubfolder ? join(this.path, UNFINISHED) : this.path;
+      if (resume) onResume(latest.identity);
       if (resume) this.completed = resumableRuns(folder, latest, { identity, isComplete });
       else checkNothingUnfinished(folder, latest, identity);
       if (this.completed.length > 0 && !isSameBuild(latest.identity, identity)) {

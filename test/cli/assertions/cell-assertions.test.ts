@@ -34,7 +34,7 @@ const OUTCOMES = [
   'failed: wait_mean < 100ms, with design=far',
 ];
 
-test("sweep checks each cell's assertions and --expect, while merge skips --expect", async () => {
+test("sweep and merge check each cell's assertions and --expect", async () => {
   const out = emptyFolder();
   const { exitCode, lines, junit } = await judged('sweep', '--expect', 'operations_refused = 0', '--out', out);
   expect([exitCode, lines]).toEqual([1, [...OUTCOMES, 'passed: operations_refused = 0, in all 3 runs']]);
@@ -44,14 +44,16 @@ test("sweep checks each cell's assertions and --expect, while merge skips --expe
     junit.match(/<skipped/g)?.length,
   ]).toEqual([5, 1, 1]);
 
-  // In this process, the sweep has recorded the test runner's command line.
+  const merged = await invoke('merge', out);
+  expect([merged.exitCode, outcomesIn(merged.stderr)]).toEqual([1, lines]);
+
+  // Before 2.1, only the command line in machine.json had the assertion.
+  const journal = join(out, 'cells.jsonl');
+  writeFileSync(journal, readFileSync(journal, 'utf8').replace('"command":', '"unknown":'));
   const command = ['etcdsim', 'sweep', 'cases.yaml', '--expect', 'operations_refused = 0'];
   writeFileSync(join(out, 'machine.json'), JSON.stringify({ command }));
-  const merged = await invoke('merge', out);
-  expect([merged.exitCode, outcomesIn(merged.stderr)]).toEqual([
-    1,
-    [...OUTCOMES, expect.stringMatching(/^skipped: operations_refused = 0/)],
-  ]);
+  const older = await invoke('merge', out);
+  expect(outcomesIn(older.stderr)).toEqual([...OUTCOMES, expect.stringMatching(/^skipped: operations_refused = 0/)]);
 });
 
 test.each([

@@ -81,11 +81,13 @@ describe('a sharded sweep', () => {
     expect((await invoke('merge', parts)).exitCode).toBe(exitCode);
   });
 
-  test('refuses the suffix in --expect, which merge would not check', async () => {
-    const args = [...TEN, '--shard', '1/2', '--out', emptyFolder(), '--expect', tolerant(1)];
-    const { exitCode, stderr } = await invoke('sweep', written(), ...args);
-    expect(exitCode).toBe(2);
-    expect(stderr).toContain('add it to expect in the scenario');
+  test('leaves the suffix in --expect to merge too', async () => {
+    const [file, parts] = [written(), emptyFolder()];
+    for (const i of [1, 2]) {
+      const args = [...TEN, '--shard', `${i}/2`, '--out', join(parts, `${i}`), '--expect', tolerant(2)];
+      expect((await invoke('sweep', file, ...args)).exitCode).toBe(0);
+    }
+    expect((await invoke('merge', parts)).exitCode).toBe(1);
   });
 });
 

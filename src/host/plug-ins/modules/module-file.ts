@@ -95,7 +95,9 @@ function compileModule(path: string, code: string): ModuleCode & Pick<ModuleFile
 
 /** As in Node, the extension decides about the format, then `package.json`, then the syntax. */
 function parseModule(path: string, code: string): Syntax {
-  const type = { m: 'module', c: 'commonjs' }[/\.([mc])[jt]s$/.exec(path)?.[1] ?? ''] ?? packageType(dirname(path));
+  const type =
+    { m: 'module', c: 'commonjs' }[/\.([mc])[jt]s$/.exec(path)?.[1] ?? ''] ??
+    packageFilesAbove(path).next().value?.json['type'];
   if (type !== 'module') {
     try {
       return syntaxOf(code, 'commonjs');
@@ -110,11 +112,15 @@ function parseModule(path: string, code: string): Syntax {
   return syntaxOf(code, 'module');
 }
 
-function packageType(folder: string): unknown {
-  if (basename(folder) === 'node_modules') return undefined;
+/** The package.json files in the folders above a module, the nearest first. As in Node, the search ends at `node_modules`. */
+export function* packageFilesAbove(
+  path: string,
+): Generator<{ readonly folder: string; readonly json: Readonly<Record<string, unknown>> }, undefined> {
+  const folder = dirname(path);
+  if (folder === path || basename(folder) === 'node_modules') return;
   const file = join(folder, 'package.json');
-  if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')).type;
-  return dirname(folder) === folder ? undefined : packageType(dirname(folder));
+  if (existsSync(file)) yield { folder, json: JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) };
+  yield* packageFilesAbove(folder);
 }
 
 /** @returns undefined if this Node does not load such a file as JavaScript */

@@ -49,6 +49,17 @@ export class ModuleGraph {
     return found;
   }
 
+  /** The imports of a module that have a literal specifier. One that cannot be resolved has no target. */
+  importsOf(file: ModuleFile): readonly { readonly specifier: string; readonly target?: ModuleFile }[] {
+    return file.names.map(({ method, specifier }) => {
+      try {
+        return { specifier, target: this.resolve(file, method, specifier) };
+      } catch {
+        return { specifier };
+      }
+    });
+  }
+
   /** Walks the imports of `entry`. An import with a computed specifier is included only if it has been loaded already. */
   contentsOf(entry: ModuleFile): Contents {
     const files: Contents['files'][number][] = [];
@@ -60,12 +71,8 @@ export class ModuleGraph {
       if (seen.has(file)) return;
       seen.add(file);
       if (file.outside !== undefined) outside ??= `${name} ${file.outside}`;
-      for (const { method, specifier } of file.names) {
-        try {
-          this.resolve(file, method, specifier);
-        } catch {
-          outside ??= `${name} imports ${specifier}, which is missing`;
-        }
+      for (const { specifier, target } of this.importsOf(file)) {
+        if (target === undefined) outside ??= `${name} imports ${specifier}, which is missing`;
       }
       // Sort by specifier, since the order of loading may depend on the other plug-ins.
       for (const [, target] of [...(this.links.get(file) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1))) {
