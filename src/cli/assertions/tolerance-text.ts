@@ -16,7 +16,7 @@ export function passedRunsText(cells: readonly CellTally[]): string {
 }
 
 /** A note if some cell has too few runs for the suffix to have an effect; otherwise empty. */
-export function tooFewRunsNote({ percentOfRuns }: Assertion, cells: readonly CellTally[]): string {
+export function tooFewRunsNote({ percentOfRuns }: Assertion, cells: readonly Pick<CellTally, 'tolerated'>[]): string {
   if (percentOfRuns === undefined || cells.every(({ tolerated }) => tolerated > 0)) return '';
   const needed = runsToTolerate(percentOfRuns);
   return `note: it takes ${needed} replications to tolerate a failed run; with fewer, every run must pass`;

@@ -15,6 +15,8 @@ import { reportOption } from '../../cli/output/report-file.js';
 
 /** The default number of runs per value of the setting, unless the scenario asks for more than one. */
 export const REPLICATIONS = 3;
+/** A limit that fails with one seed in ten passes this many seeds with a probability of 4 %. */
+export const CONFIRMING_SEEDS = 30;
 
 /** `etcdsim limit SCENARIO`: how far one setting can go before an assertion fails. */
 export const limitCommand = () =>
@@ -30,7 +32,7 @@ export const limitCommand = () =>
     .addOption(expectOption('api_latency_p99 < 1s'))
     .option(
       '--replications <n>',
-      `number of runs that must all pass at the limit; default: the scenario's, else ${REPLICATIONS}, and 20 if the results vary enough to cross the bound (example: --replications 10)`,
+      `number of runs that decide whether the limit passes; default: the scenario's, else ${REPLICATIONS}, and ${CONFIRMING_SEEDS} if chance can move the limit (example: --replications 10)`,
       positiveCount,
     )
     .addOption(

@@ -118,7 +118,7 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
   const { passes, fails } = endsOf(limit);
   const number = (point: Point | undefined) => inUnit(limit, point);
   const readings = (result: VariantResult) =>
-    result.readings.map(({ assertion, worst = null, unit, threshold = null, finding, isLowerBound }) => ({
+    result.readings.map(({ assertion, worst = null, unit, threshold = null, finding, isLowerBound, failures }) => ({
       assertion: assertion.text,
       metric: assertion.metric,
       unit,
@@ -126,6 +126,7 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
       threshold,
       passes: finding === undefined,
       ...(isLowerBound && { isLowerBound }),
+      ...(assertion.percentOfRuns !== undefined && { failedRuns: failures }),
     }));
   const brackets = bracketsOf(checkedValues(tried));
   return {

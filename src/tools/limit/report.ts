@@ -71,6 +71,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     rows.push(rowOf(`${pointText(endsOf(limit).fails!)}, bottleneck removed`, bottleneck.relieved));
   const assertions = tried[0]!.readings.map((reading) => `${metricText(reading)} ${thresholdText(reading)}`);
   const last = tried.at(-1)!;
+  const isTolerant = last.readings.some(({ assertion }) => assertion.percentOfRuns !== undefined);
   const { answer, reason } = limitAnswer(limit);
   const section: ReportSection = {
     question: [
@@ -88,7 +89,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
       sentences(
         replications === 1
           ? 'Each value has one run.'
-          : `Each row has the worst of its seeds. The search uses one; the limit and the scenario's own value have to pass with at least ${replications}.`,
+          : `Each row has the worst of its seeds${isTolerant ? ', apart from tolerated failures' : ''}. The search uses one; the limit and the scenario's own value have to pass with at least ${replications}.`,
         tried.some(({ runs }) => runs.some(isStopped))
           ? 'Runs that had failed were stopped, except next to the limit.'
           : '',

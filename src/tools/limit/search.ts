@@ -8,7 +8,7 @@
 
 import type { Point, SearchRange } from './range.js';
 
-/** A value, and whether all its runs so far pass. */
+/** A value, and whether its runs so far pass. */
 export interface Tried extends Point {
   readonly passes: boolean;
   /** The highest ratio of a metric to its threshold; 1 or more fails. */
@@ -91,10 +91,8 @@ export function marginOf(tried: readonly Tried[]): number {
   return 2 * Math.max(...tried.map(({ passes, spread }) => (passes ? spread : 0)));
 }
 
-/** With a smaller margin, further seeds could move the limit by only a few percent. */
+/** With a smaller margin, the seeds are taken to agree. */
 export const MIN_CONFIRMED_MARGIN = 0.05;
-/** A limit that fails with one seed in six passes this many seeds with a probability of under 3 %. */
-export const CONFIRMING_SEEDS = 20;
 
 /** The relative error up to which a value fits a trend. */
 const TREND_TOLERANCE = 0.2;

@@ -70,9 +70,11 @@ export function metricText({ assertion, lacksZone }: AssertionReading): string {
     : metricPhrase(assertion.metric);
 }
 
-/** `< 1 s` */
-export function thresholdText({ assertion: { comparison, limit }, threshold, unit }: AssertionReading): string {
-  return `${comparison} ${threshold === undefined ? limit : amountText(threshold, unit)}`;
+/** `< 1 s`, `< 2 s in 90 % of runs` */
+export function thresholdText({ assertion, threshold, unit }: AssertionReading): string {
+  const { comparison, limit, percentOfRuns } = assertion;
+  const suffix = percentOfRuns === undefined ? '' : ` in ${percentOfRuns} % of runs`;
+  return `${comparison} ${threshold === undefined ? limit : amountText(threshold, unit)}${suffix}`;
 }
 
 export function readingText(reading: AssertionReading): string {

@@ -34,7 +34,33 @@ describe('limit', () => {
     expect(found.fails).toBeLessThan(20.4);
     expect(found.headroom).toBeCloseTo(found.passes / 5);
     const tried: { value: number; replications: number }[] = found.tried;
-    expect(tried.filter((each) => each.replications === 3).map(({ value }) => value)).toEqual([0, 5, found.passes]);
+    const repeated = tried.filter((each) => each.replications > 1).map((each) => [each.value, each.replications]);
+    expect(repeated).toEqual(
+      expect.arrayContaining([
+        [0, 3],
+        [5, 3],
+        [found.passes, 30],
+      ]),
+    );
+  });
+
+  test('tolerates failed runs as a sweep does, and says how many passed', async () => {
+    const [JITTER, plain] = ['network.members.egress.jitter', 'put_latency_max < 65ms'];
+    const assertion = `${plain} in 80% of runs`;
+    const flags = ['--set', 'workload.count=6', '--replications', '10'];
+    const search = (expected: string) => limit('hello', `${JITTER}=0ms..60ms`, expected, '--precision', '2%', ...flags);
+    const sweep = async (ms: number) =>
+      (await invoke('sweep', 'hello', '--vary', `${JITTER}=${ms}ms`, '--expect', assertion, ...flags)).exitCode;
+    const [strict, found] = [await search(plain), await search(assertion)];
+    expect(found.passes).toBeGreaterThan(strict.fails);
+    expect([await sweep(found.passes), await sweep(found.fails)]).toEqual([0, 1]);
+    const { stdout } = await invoke('limit', 'hello', '--vary', `${JITTER}=0ms..60ms`, '--expect', assertion, ...flags);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/(8|9|10) of 10 runs passed put_latency_max < 65ms/);
+  });
+
+  test('says how many runs a suffix needs, if --replications gives fewer', async () => {
+    const args = ['--vary', `${DELAY}=1ms..2ms`, '--expect', 'errors = 0 in 90% of runs', '--replications', '2'];
+    expect((await invoke('limit', file(), ...args, '--jobs', '1')).stderr).toContain('it takes 10 replications');
   });
 
   test('lowers the limit if a later replication fails, in agreement with a full sweep', async () => {
