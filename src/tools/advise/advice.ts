@@ -13,6 +13,7 @@ import type { Diagnosis } from './diagnose.js';
 import type { Rollout } from './rollout.js';
 import type { RoutingRow } from './routing.js';
 import type { Situation } from './situation.js';
+import type { ElectionCount } from './stability.js';
 import type { Stall } from './stalls.js';
 import type { Timeouts } from './variant.js';
 
@@ -78,7 +79,9 @@ export interface TimeoutsRow extends Timeouts {
   readonly whose: string;
   /** Seconds without a leader after a leader crash; null if there never was a leader to kill. */
   readonly outage: Interval | null;
-  /** The expected number of spurious elections. */
+  /** The spurious elections that runs have shown. */
+  readonly counted: Omit<ElectionCount, 'perMonth'>;
+  /** The same as a rate. */
   readonly needlessPerMonth: number;
   /** Whether a leader keeps its role when its machine stalls for a moment. */
   readonly survivesPause: boolean;

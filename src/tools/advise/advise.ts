@@ -22,7 +22,6 @@ import { endpointsRollout, type Rollout, restartRollout, transferRollout, withRa
 import { compareRoutings } from './routing.js';
 import type { Runner } from './runner.js';
 import { type Situation, situationOf } from './situation.js';
-import { measureStability } from './stability.js';
 import { hasEvidence, measureStalls, type Tails, tailsOf } from './stalls.js';
 import { type Checked, calmDocument, type Timeouts, withRunTime } from './variant.js';
 
@@ -233,13 +232,11 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
     const remaining = diagnosis.status === 'not-cured' ? diagnosis.before.symptoms : [];
     return after?.symptoms.every((symptom) => remaining.includes(symptom)) ?? false;
   };
-  const stability = await measureStability(runner, fixed.document, fixed.scenario);
   const timeouts = await chooseTimeouts({
     runner,
     ...fixed,
     situation,
     tails,
-    stability,
     goal,
     fixTimeouts,
     isHealthyWith,

@@ -5,7 +5,8 @@
  *     cost = outage * (1 + spurious elections per month)
  *
  * The *outage* is the simulated time without a leader after a crash. A *spurious* (`needless`) election happens although
- * nothing has failed. `today` stands for the cluster's current timeouts.
+ * nothing has failed. Longer timeouts are tried only if runs show such elections, and shorter ones only if they show none. `today`
+ * stands for the cluster's current timeouts.
  */
 
 import { MAX_ELECTION_MS } from '../../analysis/resources.js';
@@ -18,7 +19,7 @@ import type { Change, Goal, TimeoutsRow } from './advice.js';
 import { type Paired, paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
-import { measureLeaderLossesPerMonth, type Stability } from './stability.js';
+import { countElections, type ElectionCount } from './stability.js';
 import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.js';
 import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
 
@@ -31,8 +32,8 @@ const PAUSE_MS = 300;
 /** Longer election timeouts are only tried to fix an unhealthy cluster, ms. */
 const MAX_OFFERED_MS = 5000;
 
-/** More spurious elections than one in a year are too many. */
-const TOLERATED_PER_MONTH = 1 / 12;
+/** A count misses rare elections. So new timeouts are chosen only if there are none even at this share of their length. */
+const SAFETY_SHARE = 0.75;
 
 /** Smallest difference in outage that matters, in seconds. */
 const INDIFFERENCE_SEC = 0.1;
@@ -53,7 +54,6 @@ interface TimeoutsOptions {
   readonly situation: Situation;
   /** The longest stalls that the cluster is known to have. */
   readonly tails: Tails;
-  readonly stability: Stability;
   readonly goal: Goal;
   /** The shortest timeouts with which the cluster is healthy, if it is not with today's. */
   readonly fixTimeouts: Timeouts | undefined;
@@ -70,7 +70,7 @@ export interface ChosenTimeouts {
 
 /** Selects the best timeouts, and measures them beside today's and the commonly recommended ones. */
 export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTimeouts> {
-  const { runner, document, scenario, situation, tails, stability, goal, fixTimeouts, isHealthyWith } = options;
+  const { runner, document, scenario, situation, tails, goal, fixTimeouts, isHealthyWith } = options;
   const { today } = situation;
   const incumbent = fixTimeouts ?? today;
 
@@ -81,35 +81,21 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
     .filter((each) => each.electionMs !== incumbent.electionMs && survivesPause(each));
   const offered = aboveMeasuredStalls(supported, today, tails);
 
-  // Drop the candidates that would cause too many spurious elections.
-  const all = [today, incumbent, ...offered, ...usualTimeouts(situation)];
-  const distinct = all.filter((each, i) => all.findIndex((other) => isSame(each, other)) === i);
-  const lossesPerMonth = await measureLeaderLossesPerMonth(runner, document, distinct);
-  const spuriousPerMonth = (of: Timeouts): number =>
-    Math.max(stability.needlessPerMonth(of), lossesPerMonth[distinct.findIndex((each) => isSame(each, of))]!);
-  const alternatives = [
-    incumbent,
-    ...offered.filter((each) => spuriousPerMonth(each) <= Math.max(TOLERATED_PER_MONTH, spuriousPerMonth(incumbent))),
-  ];
-
-  // Select the lowest cost. The incumbent stays if the winner makes the cluster unhealthy.
-  const { best } = await selectLowest({
-    alternatives: alternatives.length,
-    indifference: INDIFFERENCE_SEC,
-    maxReplications: MAX_REPLICATIONS,
-    async observe(wanted) {
-      const outageRuns = wanted.map(({ alternative, replication }) => ({
-        timeouts: alternatives[alternative]!,
-        replication,
-      }));
-      const outages = await measureOutages(runner, document, outageRuns);
-      // A cluster that never had a leader to kill was without one for the whole run.
-      return outageRuns.map(
-        ({ timeouts }, i) => (outages[i] ?? (KILLS * killEveryMs(timeouts)) / 1000) * (1 + spuriousPerMonth(timeouts)),
-      );
-    },
-  });
-  const chosen = best > 0 && (await isHealthyWith(alternatives[best]!)) ? alternatives[best]! : incumbent;
+  // Choose among the longer or the shorter candidates. The incumbent stays if the winner makes the cluster unhealthy.
+  const counts = new Map<string, Promise<ElectionCount>>();
+  const count: Counter = (of, depth) =>
+    counts.getOrInsertComputed(`${of.heartbeatMs}/${of.electionMs}`, () => countElections(runner, options, of, depth));
+  const { perMonth: incumbentPerMonth } = await count(incumbent);
+  let best = incumbent;
+  if (incumbentPerMonth > 0) {
+    const longer = offered.filter(({ electionMs }) => electionMs > incumbent.electionMs);
+    const candidate = (await fromFirstSafe(longer, count))[0] ?? longer.at(-1);
+    if (candidate && (await count(candidate)).perMonth < incumbentPerMonth) best = candidate;
+  } else {
+    const shorter = offered.filter(({ electionMs }) => electionMs < incumbent.electionMs);
+    best = await withShortestOutage(options, [incumbent, ...(await fromFirstSafe(shorter, count))]);
+  }
+  const chosen = best !== incumbent && (await isHealthyWith(best)) ? best : incumbent;
 
   // Measure the rows of the report with fresh seeds.
   const isNew = !isSame(chosen, today);
@@ -128,20 +114,50 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
   );
   const measured = await measureOutages(runner, document, outageRuns);
   const outagesOf = (row: number): ReplicationValues => measured.filter((_, i) => outageRuns[i]!.row === row);
-  const rows = named.map((each, i): TimeoutsRow => {
+  const rows: TimeoutsRow[] = [];
+  for (const [i, each] of named.entries()) {
     const outages = outagesOf(i).filter((outage) => outage !== undefined);
-    return {
-      ...each,
-      outage: outages.length === 0 ? null : confidenceInterval(outages),
-      needlessPerMonth: spuriousPerMonth(each),
-      survivesPause: survivesPause(each),
-    };
-  });
+    const { perMonth, ...counted } = await count(
+      each,
+      isSame(each, chosen) || isSame(each, incumbent) ? 'thorough' : 'brief',
+    );
+    const outage = outages.length === 0 ? null : confidenceInterval(outages);
+    rows.push({ ...each, outage, counted, needlessPerMonth: perMonth, survivesPause: survivesPause(each) });
+  }
   return {
     chosen,
     rows,
     change: isNew && !fixTimeouts ? changeTo(rows, paired(outagesOf(0), outagesOf(1))) : undefined,
   };
+}
+
+/** Counts the spurious elections with some timeouts. */
+type Counter = (timeouts: Timeouts, depth?: 'thorough' | 'brief') => Promise<ElectionCount>;
+
+/** Drops timeouts from the start of an ascending list, until some have no elections even if they are shortened to `SAFETY_SHARE`. */
+async function fromFirstSafe(ascending: readonly Timeouts[], count: Counter): Promise<readonly Timeouts[]> {
+  for (const [i, timeouts] of ascending.entries()) {
+    const heartbeatMs = Math.round(SAFETY_SHARE * timeouts.heartbeatMs);
+    const electionMs = (heartbeatMs * timeouts.electionMs) / timeouts.heartbeatMs;
+    if ((await count({ heartbeatMs, electionMs })).perMonth === 0) return ascending.slice(i);
+  }
+  return [];
+}
+
+/** The timeouts with the shortest outage. The first ones win unless others are clearly better. */
+async function withShortestOutage({ runner, document }: TimeoutsOptions, all: readonly Timeouts[]): Promise<Timeouts> {
+  const { best } = await selectLowest({
+    alternatives: all.length,
+    indifference: INDIFFERENCE_SEC,
+    maxReplications: MAX_REPLICATIONS,
+    async observe(wanted) {
+      const runs = wanted.map(({ alternative, replication }) => ({ timeouts: all[alternative]!, replication }));
+      const outages = await measureOutages(runner, document, runs);
+      // A cluster that never had a leader to kill was without one for the whole run.
+      return runs.map(({ timeouts }, i) => outages[i] ?? (KILLS * killEveryMs(timeouts)) / 1000);
+    },
+  });
+  return all[best]!;
 }
 
 /** Whether the first timeouts tolerate shorter stalls of the leader than the second. */
@@ -172,15 +188,14 @@ function survivesPause(timeouts: Timeouts): boolean {
 
 /**
  * The change from today's timeouts to the chosen ones. It is worth it if it lowers the cost, and either clearly shortens the
- * outage or halves an excessive rate of spurious elections.
+ * outage or halves the rate of spurious elections.
  */
 function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undefined): ChosenTimeouts['change'] {
   if (pairs === undefined) return undefined;
   const { before, after, difference } = pairs;
   const totalBefore = before * (1 + today!.needlessPerMonth);
   const totalAfter = after * (1 + advice!.needlessPerMonth);
-  const savesElections =
-    today!.needlessPerMonth > TOLERATED_PER_MONTH && advice!.needlessPerMonth < today!.needlessPerMonth / 2;
+  const savesElections = advice!.needlessPerMonth < today!.needlessPerMonth / 2;
   const change: Change = {
     kind: 'timeouts',
     to: `${advice!.heartbeatMs}/${advice!.electionMs} ms`,

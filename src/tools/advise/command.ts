@@ -23,7 +23,7 @@ export const adviseCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(checkFormatOption())
-    .addOption(outOption('advice.txt, advice.json and the changed scenario (advised.yaml)'))
+    .addOption(outOption("advice.txt with the rollouts' commands, advice.json and the changed scenario (advised.yaml)"))
     .addOption(reportOption('the advice, the flags to paste, and links to the runs that were tried'))
     .addHelpText(
       'after',

@@ -20,14 +20,14 @@ import { advisedDocument, fixedDocument } from './advise.js';
 import { healthSection } from './health-section.js';
 import { fixRolloutSection, rolloutSection } from './rollout-section.js';
 import { routingSection, saferRoutings } from './routing.js';
-import { frequencyText, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
+import { electionsText, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
 import type { Checked } from './variant.js';
 
 /**
  * The advice as sections, for the terminal and for `--report`. The first has the conclusion and the warnings.
  *
  * @param given the scenario as it is
- * @param isBrief leaves out the commands for changes that are not recommended
+ * @param isBrief for the terminal: leaves out the shell scripts, and the tables of rollouts, stalls and routings
  */
 export function adviceReport(advice: Advice, given: Checked, { isBrief = false } = {}): ReportOfCommand {
   const content = new RunList();
@@ -39,28 +39,34 @@ export function adviceReport(advice: Advice, given: Checked, { isBrief = false }
   const fixed = { ...given, document: fixedDocument(start, health) };
   const isHealthy = health.status === 'healthy';
   const tried = [...besidesFix(advice), ...tradeOffs, ...rejected];
+  const { scenario } = given;
+  const details = [
+    ...fixRolloutSection(advice, { scenario, isBrief }),
+    ...tried.flatMap((change) => {
+      const isTradeOff = tradeOffs.includes(change);
+      const rollout = isBrief && isTradeOff ? [] : rolloutSection(change, { scenario, isTradeOff, isBrief });
+      return [...stallsSection(change, advice), ...rollout];
+    }),
+    ...routingSection(advice.routings ?? [], scenario),
+  ];
   const [first, ...others] = [
     ...(isHealthy ? [] : [healthSection(advice, given.document, addRun)]),
     ...(isHealthy || tried.length > 0 ? [changesSection(advice, fixed, addRun)] : []),
-    ...fixRolloutSection(advice, given.scenario),
-    ...tried.flatMap((change) => [
-      ...stallsSection(change, advice),
-      ...rolloutSection(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }).map((section) =>
-        isBrief && !advice.changes.includes(change) ? withoutCommands(section) : section,
-      ),
-    ]),
-    ...routingSection(advice.routings ?? [], given.scenario),
+    ...(isBrief ? details.map((section) => ({ ...section, table: undefined, notes: [] })) : details),
     ...(advice.timeouts.length < 2 ? [] : [timeoutsSection(advice, fixed.document, addRun)]),
+    ...(isBrief && details.length > 0 ? [WHERE_DETAILS_ARE] : []),
   ];
   const warnings = [...advice.warnings, ...slowLeaderWarning(advice)].map((warning) => `Warning: ${warning}`);
   const sections = [warnings.length === 0 ? first! : { ...first!, cause: sentences(...warnings) }, ...others];
   return { title: `${advice.scenario}: ${first!.answer}`, sections, content };
 }
 
-function withoutCommands(section: ReportSection): ReportSection {
-  if (!section.commands?.length) return section;
-  return { ...section, commands: [], notes: [...section.notes, 'For its commands, add --out DIR and see advice.txt.'] };
-}
+const WHERE_DETAILS_ARE: ReportSection = {
+  question: [],
+  answer: '',
+  reason: '',
+  notes: ["For the rollouts' shell commands and all tables, add --report FILE.html or --out DIR."],
+};
 
 /** The changes that are not part of a fix. */
 function besidesFix({ changes }: Advice): readonly Change[] {
@@ -102,8 +108,8 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
       ? `${best.needsPatchedClient ? 'No flag helps. ' : ''}${capital(instructionText(best))}.`
       : noChangeText(advice),
     reason: sentences(
-      best && gainText(best),
-      ...others.map((change) => `Also ${instructionText(change)}. ${gainText(change)}`),
+      best && gainText(best, advice),
+      ...others.map((change) => `Also ${instructionText(change)}. ${gainText(change, advice)}`),
       ...tradeOffs.map(tradeOffText),
       ...rejected.map((change) => change.rollout && `No safe rollout was found for ${shortName(change)}.`),
     ),
@@ -165,12 +171,12 @@ export function shortName({ kind, to, timeouts }: Change): string {
   return `${kind} ${to}`;
 }
 
-function gainText(change: Change): string {
+function gainText(change: Change, { timeouts: [today, advised] }: Advice): string {
   const { measure, needless, timeouts, outcome } = change;
   const instead = afterAndBeforeText(change);
   if (measure === 'latency') return `The mean etcd request latency is then ${instead}.`;
   return sentences(
-    needless && `Spurious elections fall from ${frequencyText(needless.before)} to ${frequencyText(needless.after)}.`,
+    needless && `Spurious elections: ${electionsText(today!)} today, and ${electionsText(advised!)} with this change.`,
     timeouts && outcome?.kind === 'different'
       ? `With heartbeats every ${timeouts.heartbeatMs} ms, a dead leader is replaced after ${instead}.`
       : '',

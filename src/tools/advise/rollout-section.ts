@@ -30,15 +30,21 @@ const ORDERS: Readonly<Record<Rollout['order'], string>> = {
   apiservers: 'restart one API server at a time',
 };
 
+interface RolloutOptions {
+  readonly scenario: ResolvedScenario;
+  /** Leaves out the shell scripts. */
+  readonly isBrief?: boolean;
+}
+
 /** How to make a change, and what that costs clients; nothing for a change without a rollout. */
 export function rolloutSection(
   { kind, to, timeouts, rollout }: Change,
-  { scenario, isTradeOff }: { readonly scenario: ResolvedScenario; readonly isTradeOff: boolean },
+  { scenario, isTradeOff, isBrief = false }: RolloutOptions & { readonly isTradeOff: boolean },
 ): readonly ReportSection[] {
   if (rollout === undefined) return [];
   if (timeouts) {
     const what = `${isTradeOff ? 'the trade-off' : 'timeouts'} ${timeoutsText(timeouts)}`;
-    return [sectionOf(what, rollout, restartSnippets(rollout, {}, scenario))];
+    return [sectionOf(what, rollout, restartSnippets(rollout, {}, { scenario, isBrief }))];
   }
   const { members } = scenario.cluster;
   const names = to.split(',').map((name) => members.find((each) => each.name === name)?.etcdName ?? name);
@@ -46,28 +52,26 @@ export function rolloutSection(
     kind === 'leader'
       ? `# Moves the leader:\n${moveLeaderScript({ name: names[0]! })}`
       : `# Prints the flag for every kube-apiserver:\n${endpointsScript(names)}`;
-  return [sectionOf(`${kind} ${to}`, rollout, [snippet])];
+  return [sectionOf(`${kind} ${to}`, rollout, isBrief ? [] : [snippet])];
 }
 
 /** How to apply the fix (`health.cure`) of an unhealthy cluster; empty if the fix changes no flag. */
-export function fixRolloutSection(
-  { health, fixRollout }: Advice,
-  scenario: ResolvedScenario,
-): readonly ReportSection[] {
+export function fixRolloutSection({ health, fixRollout }: Advice, options: RolloutOptions): readonly ReportSection[] {
   if (fixRollout === undefined) return [];
   // The timeouts are left out here, since the rollout's steps set them.
   const flags = flagsIn(health.cure.map(({ flags, timeouts }) => (timeouts ? '' : flags)).join(' '));
-  const snippets = [...restartSnippets(fixRollout, flags, scenario), ...alarmSnippet(flags, scenario)];
-  return [sectionOf('the fix', fixRollout, snippets)];
+  const alarm = alarmSnippet(flags, options);
+  return [sectionOf('the fix', fixRollout, [...restartSnippets(fixRollout, flags, options), ...alarm])];
 }
 
 /**
  * The script that disarms NOSPACE after a fix of the quota or of compaction, since no flag does. OpenShift has its own
  * procedure.
  */
-function alarmSnippet(flags: Flags, { cluster }: ResolvedScenario): readonly string[] {
+function alarmSnippet(flags: Flags, { scenario: { cluster }, isBrief }: RolloutOptions): readonly string[] {
   const makesRoom = !('quota-backend-bytes' in flags);
   if (cluster.distribution === 'openshift' || (makesRoom && !('auto-compaction-mode' in flags))) return [];
+  if (isBrief) return ['# Then, if NOSPACE is active, disarm it with the script in the report.'];
   const what = makesRoom ? 'saves a snapshot, discards the history, defragments and disarms' : 'disarms it';
   return [`# Then, if NOSPACE is active, this ${what}:\n${noSpaceScript({}, { makesRoom })}`];
 }
@@ -121,7 +125,11 @@ function harmText({ unsafeSeeds, seeds, leaderlessMs, limitMs }: RolloutStep, or
 }
 
 /** The settings of each step, and the script that paces the restarts. @param others flags that come with the first step */
-function restartSnippets({ order, steps }: Rollout, others: Flags, { cluster }: ResolvedScenario): readonly string[] {
+function restartSnippets(
+  { order, steps }: Rollout,
+  others: Flags,
+  { scenario: { cluster }, isBrief }: RolloutOptions,
+): readonly string[] {
   // kubeadm does not manage an external etcd, and rejects settings for it.
   const form = cluster.distribution === 'kubeadm' && cluster.topology !== 'stacked' ? undefined : cluster.distribution;
   let flags = others;
@@ -138,7 +146,7 @@ function restartSnippets({ order, steps }: Rollout, others: Flags, { cluster }: 
     return `${steps.length > 1 ? `# Step ${i + 1}\n` : ''}${settingsSnippet(flags, form)}`;
   });
   settings[0] = `# Save a snapshot of etcd and a copy of its present settings first.\n${settings[0]}`;
-  if (order !== 'leader-last') return settings;
+  if (isBrief || order !== 'leader-last') return settings;
   const heading = `# Run this${steps.length > 1 ? ' for each step' : ''}. It names each member to restart, and checks the quorum and the restart:`;
   return [...settings, `${heading}\n${ROLLING_RESTART_SCRIPT}`];
 }

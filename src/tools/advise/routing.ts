@@ -150,7 +150,7 @@ export function routingSection(rows: readonly RoutingRow[], { cluster }: Resolve
       reason:
         better.length === 0
           ? 'No other way to etcd halves that.'
-          : `These at least halve that: ${better.map((row) => `${row.name} (${percentText(meanLostRatio(row))})`).join('; ')}.`,
+          : `These at least halve that: ${better.map((row) => `${row.name} (${percentText(meanLostRatio(row))})`).join('; ')}.${better.some(({ name }) => name.startsWith('proxy')) ? ' The proxy is experimental.' : ''}`,
       table: {
         head: ['', 'mean latency', ...FAULTS.map(({ heading }) => `one ${heading}`)],
         rows: rows.map(({ name, isToday, latencyMs, lostRatios }) => ({

@@ -6,14 +6,15 @@
  */
 
 import { max, min } from 'd3-array';
-import { type DurationDistribution, optionValues } from '../../engine/index.js';
+import { type DurationDistribution, optionValues, Streams } from '../../engine/index.js';
+import { firstReplications } from '../../host/jobs/study.js';
 import { effectOf } from '../../model/faults/index.js';
 import { slowDisk } from '../../model/faults/slow-disk.js';
 import { builtInFault } from '../../scenario/built-ins.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { votersOf } from '../../scenario/voters.js';
-import type { Runner } from './runner.js';
+import type { ProbeRun, Runner } from './runner.js';
 import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
 
 const KINDS = ['disk', 'process', 'network'] as const;
@@ -107,9 +108,11 @@ export function hasEvidence({ fsyncs }: Tails, stalls: readonly Stall[]): boolea
   return fsyncs >= ENOUGH_FSYNCS && stalls.every(({ afterMs, measuredMs }) => (measuredMs ?? 0) < afterMs);
 }
 
-/** Stalls grow in this many steps. */
+/** Stalls shrink in this many steps. */
 const STEPS = 10;
-const SEEDS = 5;
+/** The leader has to survive a stall with all of these 20 seeds. The first few are enough to rule out most stalls. */
+const SEED_BATCHES = [firstReplications(4), firstReplications(16, 4)];
+const STALLS_PER_RUN = 2;
 
 /** The fault that causes each kind of stall. */
 const FAULTS: Readonly<Record<StallKind, (length: string) => object>> = {
@@ -119,32 +122,49 @@ const FAULTS: Readonly<Record<StallKind, (length: string) => object>> = {
   network: (length) => ({ action: 'partition', from: 'peers', for: length }),
 };
 
-/** Injects ever longer stalls at the leader, with the old and the new timeouts. @param document the scenario without faults */
+/** A run in which the leader stalls at drawn times, since the outcome depends on when the next heartbeat and quorum check are due. */
+function stalledRun(
+  document: Document,
+  { kind, lengthMs, timeouts }: { readonly kind: StallKind; readonly lengthMs: number; readonly timeouts: Timeouts },
+  replication: number,
+): ProbeRun {
+  const draws = new Streams(`${replication}`).stream('advise/stalls');
+  let atMs = 500;
+  const faults = Array.from({ length: STALLS_PER_RUN }, () => {
+    atMs += Math.floor(draws.uniform() * timeouts.electionMs);
+    const fault = { at: `${atMs}ms`, target: 'leader', ...FAULTS[kind](`${lengthMs}ms`) };
+    // Leave time to recover: with its backoff, TCP may retransmit as late as twice the stall's length.
+    atMs += 2 * lengthMs + 1000;
+    return fault;
+  });
+  const stalled = changed(withRunTime(withTimeouts(withSteadyDisks(document), timeouts), atMs / 1000), {
+    'cluster.prefill': undefined,
+    workload: { kind: 'open-loop', operations: 'put', rate: '20/s', arrivals: 'even' },
+    faults,
+  });
+  return { document: stalled, probe: 'disruptions', replication };
+}
+
+/** Injects ever shorter stalls at the leader, with the old and the new timeouts. @param document the scenario without faults */
 export async function measureStalls(
   runner: Runner,
   document: Document,
   { before, after, tails }: { readonly before: Timeouts; readonly after: Timeouts; readonly tails: Tails },
 ): Promise<readonly Stall[]> {
+  const survives = async (stall: Parameters<typeof stalledRun>[1]): Promise<boolean> => {
+    for (const seeds of SEED_BATCHES) {
+      const runs = await runner.run(seeds.map((replication) => stalledRun(document, stall, replication)));
+      // `ended[i]` counts the leaderships that stall i ended. A fault that finds no leader leaves no sample.
+      if (runs.some(({ ended }) => ended!.length < STALLS_PER_RUN || ended!.some(Boolean))) return false;
+    }
+    return true;
+  };
   const longestSurvivedMs = async (kind: StallKind, timeouts: Timeouts): Promise<number> => {
-    const lengthsMs = Array.from({ length: STEPS }, (_, i) => Math.ceil(((i + 1) * longestStallMs(timeouts)) / STEPS));
-    let atMs = 1000;
-    const faults = lengthsMs.map((ms) => {
-      const fault = { at: `${atMs}ms`, target: 'leader', ...FAULTS[kind](`${ms}ms`) };
-      // Leave time to recover: with its backoff, TCP may retransmit as late as twice the stall's length.
-      atMs += 3 * ms + 1000;
-      return fault;
-    });
-    const stalled = changed(withRunTime(withTimeouts(withSteadyDisks(document), timeouts), atMs / 1000), {
-      'cluster.prefill': undefined,
-      workload: { kind: 'open-loop', operations: 'put', rate: '20/s', arrivals: 'even' },
-      faults,
-    });
-    const runs = await runner.run(
-      Array.from({ length: SEEDS }, (_, replication) => ({ document: stalled, probe: 'disruptions', replication })),
-    );
-    // `ended[i]` counts the leaderships that stall i ended. A fault that finds no leader leaves no sample.
-    const firstLoss = lengthsMs.findIndex((_, i) => runs.some(({ ended }) => ended![i] !== 0));
-    return firstLoss < 0 ? lengthsMs.at(-1)! : (lengthsMs[firstLoss - 1] ?? 0);
+    for (let step = STEPS; step > 0; step--) {
+      const lengthMs = Math.ceil((step * longestStallMs(timeouts)) / STEPS);
+      if (await survives({ kind, lengthMs, timeouts })) return lengthMs;
+    }
+    return 0;
   };
   const stalls: Stall[] = [];
   for (const kind of KINDS) {

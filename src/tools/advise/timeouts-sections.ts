@@ -63,7 +63,7 @@ export function timeoutsSection(
       })),
     },
     notes: [
-      'The model has only the stalls that the scenario describes, so real clusters have more spurious elections.',
+      'Spurious elections were counted mostly under a light load. Rarer ones go unseen, and real clusters have stalls that the scenario does not describe.',
     ],
   };
 }
@@ -72,19 +72,16 @@ function outageText({ outage }: TimeoutsRow): string {
   return outage === null ? 'no leader to kill' : `${outage.mean.toFixed(2)} s`;
 }
 
-function spuriousText({ outage, needlessPerMonth, survivesPause }: TimeoutsRow): string {
-  if (needlessPerMonth * 12 >= 1) return frequencyText(needlessPerMonth);
-  if (outage === null) return 'not measured';
-  return survivesPause ? frequencyText(needlessPerMonth) : 'after each pause of 0.3 s';
+function spuriousText(row: TimeoutsRow): string {
+  return row.survivesPause || row.needlessPerMonth > 0 ? electionsText(row) : 'after each pause of 0.3 s';
 }
 
-const MINUTES_PER_MONTH = 30 * 24 * 60;
-
-/** A rate in words, such as `3 a year`. A rate below one per year is too low for the model to resolve. */
-export function frequencyText(perMonth: number): string {
-  if (perMonth * 12 < 1) return 'none in the model';
-  if (perMonth >= MINUTES_PER_MONTH) return `${Math.round(perMonth / MINUTES_PER_MONTH)} a minute`;
-  return perMonth < 2 ? `${Math.round(perMonth * 12)} a year` : `${Math.round(perMonth)} a month`;
+/** The spurious elections that were counted: `none in 15 min`, or `in 2 of 5 slow phases` if only those had any. */
+export function electionsText({ counted: { elections, watchedSec, slowPhases } }: TimeoutsRow): string {
+  const time = `${Math.floor(watchedSec / 60)} min`;
+  if (elections > 0 || slowPhases === undefined) return `${elections || 'none'} in ${time}`;
+  const phases = `${slowPhases.simulated} slow phases`;
+  return slowPhases.withElection > 0 ? `in ${slowPhases.withElection} of ${phases}` : `none in ${time} and ${phases}`;
 }
 
 /** A run that shows what the timeouts do: a few writes per second, and a leader that dies. */
@@ -141,7 +138,9 @@ export function stallsSection(
           ],
         })),
       },
-      notes: [measured],
+      notes: [
+        `The leader survived these stalls with 20 seeds and drawn start times, under 20 writes per second. ${measured}`,
+      ],
     },
   ];
 }

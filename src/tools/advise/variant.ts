@@ -64,16 +64,15 @@ export function withRunTime(document: Document, seconds: number): Document {
   return changed(document, { 'stop.after': `${Math.ceil(Math.round(seconds * 1e6) / 1000)}ms`, 'warm-up': undefined });
 }
 
-/**
- * Removes the disks' slow phases (rare periods of slow fsyncs). The member named `slow` stays in such a phase for the whole
- * run.
- */
-export function withSteadyDisks(document: Document, slow?: string): Document {
+const ALWAYS_SLOW = { between: '0s', lasting: '24h' };
+
+/** Removes the disks' slow phases (rare periods of slow fsyncs), except those of the member `slow`, which get this `timing`. */
+export function withSteadyDisks(document: Document, slow?: string, timing = ALWAYS_SLOW): Document {
   const changes = membersOf(document).flatMap((member, i) => {
     const { 'slow-phases': phases } = mapAt(member, 'disk');
     if (phases === undefined) return [];
-    const always = { ...(phases as Data), between: '0s', lasting: '24h' };
-    return [[`cluster.members[${i}].disk.slow-phases`, member.name === slow ? always : undefined]];
+    const timed = { ...(phases as Data), ...timing };
+    return [[`cluster.members[${i}].disk.slow-phases`, member.name === slow ? timed : undefined]];
   });
   return changed(document, Object.fromEntries(changes));
 }

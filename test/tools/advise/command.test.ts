@@ -31,7 +31,8 @@ describe('`advise`', () => {
     expect(exitCode).toBe(0);
     expect(stderr).toContain('faults are left out');
     expect(stdout).toMatch(/^Let m[12] lead/m);
-    expect(stdout).toContain('move-leader "$next"');
+    expect(stdout).not.toContain('etcdctl');
+    expect(contentOf(out)['advice.txt']).toContain('move-leader "$next"');
     expect(Object.keys(contentOf(out))).toEqual([
       'advice.json',
       'advice.txt',
@@ -118,4 +119,18 @@ stop: { after: 5s }
     expect((await invoke('advise', path, '--set', 'cluster.leader=m9')).exitCode).toBe(2);
     expect((await interrupt('advise', path)).exitCode).toBe(130);
   });
+});
+
+it('`advise` keeps the timeouts of a lossy cluster in which it counts no election, and fits on two screens', async () => {
+  const lossy = `
+name: lossy
+cluster: { members: 3, leader: m1 }
+network: { zones: { rtt: 32ms, jitter: 4ms, loss: 4%, spread: [a, b, c] } }
+workload: { kind: open-loop, operations: put, rate: 10/s }
+stop: { after: 8s }
+`;
+  const { stdout } = await invoke('advise', file(lossy), '--goal', 'stability', '--jobs', '1');
+  expect(stdout).toMatch(/^Nothing to gain/);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/100 \/ 1000 ms [\d.]+ s none in \d+ min/);
+  expect(stdout.split('\n').length).toBeLessThanOrEqual(50);
 });

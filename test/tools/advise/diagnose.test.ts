@@ -8,7 +8,7 @@ import { selectLowest } from '../../../src/analysis/sweep/selection.js';
 import { type Changes, changed } from '../../../src/scenario/change.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { diagnose } from '../../../src/tools/advise/diagnose.js';
-import { measureLeaderLossesPerMonth, measureStability } from '../../../src/tools/advise/stability.js';
+import { countElections } from '../../../src/tools/advise/stability.js';
 import { calmDocument } from '../../../src/tools/advise/variant.js';
 import { RUNS_ALL_TESTS } from '../../all-tests.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
@@ -102,23 +102,29 @@ it('the diagnosis lists timeouts that would keep the leader, even if the fix is 
 
 describe('spurious elections', () => {
   it('include leaders whose first heartbeats return too late', async () => {
-    const document = calmDocument(parse(readFileSync(SHORT_TIMEOUTS, 'utf8')));
-    const timeouts = [100, 500].map((electionMs) => ({ heartbeatMs: 20, electionMs }));
-    const [short, long] = await measureLeaderLossesPerMonth(newRunner(), document, timeouts);
-    expect(short).toBeGreaterThan(1000);
-    expect(long).toBe(0);
+    const cluster = check(calmDocument(parse(readFileSync(SHORT_TIMEOUTS, 'utf8'))));
+    const count = (electionMs: number) =>
+      countElections(newRunner(), cluster, { heartbeatMs: 20, electionMs }, 'brief');
+    expect((await count(100)).elections).toBeGreaterThan(0);
+    expect(await count(500)).toEqual({ elections: 0, watchedSec: 300, perMonth: 0 });
   });
 
   it('include leaders that hear from no quorum, although their followers hear them', async () => {
     const disk = { fsync: { lognormal: { median: '100ms', sigma: 1.2 } } };
     const members = ['m1', { name: 'm2', disk }, { name: 'm3', disk }];
-    const perMonth = async (checkQuorum: boolean): Promise<number> => {
+    const elections = async (checkQuorum: boolean): Promise<number> => {
       const cluster = { members, leader: 'm1', raft: { 'check-quorum': checkQuorum } };
-      const { document, scenario } = check(calmDocument({ ...HEALTHY, cluster }));
-      const stability = await measureStability(newRunner(), document, scenario);
-      return stability.needlessPerMonth({ heartbeatMs: 50, electionMs: 500 });
+      const checked = check(calmDocument({ ...HEALTHY, cluster }));
+      return (await countElections(newRunner(), checked, { heartbeatMs: 50, electionMs: 500 }, 'brief')).elections;
     };
-    expect(await perMonth(true)).toBeGreaterThan(100 + (await perMonth(false)));
+    expect(await elections(true)).toBeGreaterThan(await elections(false));
+  });
+
+  it("count once per slow phase of the leader's disk", async () => {
+    const disk = { fsync: '1ms', 'slow-phases': { fsync: '3s', between: '86380s', lasting: '20s' } };
+    const checked = check(calmDocument({ ...HEALTHY, cluster: { disk } }));
+    const count = await countElections(newRunner(), checked, { heartbeatMs: 100, electionMs: 1000 }, 'brief');
+    expect(count).toMatchObject({ elections: 0, slowPhases: { simulated: 2, withElection: 2 }, perMonth: 30 });
   });
 });
 

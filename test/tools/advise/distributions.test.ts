@@ -44,7 +44,7 @@ function fixFor(resource: string, cluster: object) {
   const fix = remediesOf(RESOURCES.find(({ name }) => name === resource)!, today).at(-1)!;
   const steps = [{ seeds: 1, unsafeSeeds: 0, leaderlessMs: 0, writes: 1, failed: 0, longestWaitMs: 1 }];
   const advice = { health: { cure: [fix] }, fixRollout: { order: 'leader-last', isSafe: true, steps } };
-  const sections = fixRolloutSection(advice as unknown as Advice, today.scenario);
+  const sections = fixRolloutSection(advice as unknown as Advice, { scenario: today.scenario });
   return { ...fix, text: printed(sections), commands: sections[0]!.commands! };
 }
 

@@ -180,7 +180,9 @@ describe('the commands of advise, on real etcd', {
     const bytes = Number(fix.flags!.split('=')[1]) - 100;
     await expect(put(first, bytes)).rejects.toThrow();
     await follow(
-      printed(fixRolloutSection({ health: { cure: [fix] }, fixRollout } as unknown as Advice, today.scenario)),
+      printed(
+        fixRolloutSection({ health: { cure: [fix] }, fixRollout } as unknown as Advice, { scenario: today.scenario }),
+      ),
     );
     await until('the large write', () => put(first, bytes).then(() => true));
     await until('it is stored', async () => (await second.ask('Range', { key: 'a' }, 60e6)) !== undefined);

@@ -4,6 +4,7 @@ import type { Advice, Change } from '../../../src/tools/advise/advice.js';
 import { adviceReport } from '../../../src/tools/advise/report.js';
 import { situationOf } from '../../../src/tools/advise/situation.js';
 import { calmDocument } from '../../../src/tools/advise/variant.js';
+import { unbroken } from '../../../src/words/number.js';
 import { printed } from './advised.js';
 
 const document = calmDocument({ name: 'mine', workload: { kind: 'sequential', operations: 'put', count: 10 } });
@@ -70,7 +71,7 @@ const ADVICE: Advice = {
   timeouts: [
     { whose: 'today', heartbeatMs: 100, electionMs: 1000, outage: around(1.12, 0.1) },
     { whose: 'advice', ...SHORT, outage: around(0.56, 0.05) },
-  ].map((row) => ({ ...row, needlessPerMonth: 0, survivesPause: true })),
+  ].map((row) => ({ ...row, counted: { elections: 0, watchedSec: 910 }, needlessPerMonth: 0, survivesPause: true })),
 };
 
 test('the advice report leads with the main change, gives its commands, and embeds a run for each option tried', () => {
@@ -113,10 +114,10 @@ test('the advice report says "Nothing to gain" if there are no changes', () => {
 
 const textOf = (changes: Partial<Advice>): string => printed(adviceReport({ ...ADVICE, ...changes }, today).sections);
 
-test('the advice report neither recommends a trade-off nor predicts a yearly rate of spurious elections', () => {
+test('the advice report neither recommends a trade-off nor predicts more than it has counted', () => {
   const text = textOf({ changes: [], tradeOffs: [TIMEOUTS] });
   expect(text).toMatch(/^No change is recommended\.\nTimeouts of 50 \/ 500 ms are a trade-off/m);
-  expect(text).not.toContain('a year');
+  expect(text).toContain(unbroken('none in 15 min'));
 });
 
 test('a change without a safe rollout has no commands', () => {
@@ -129,13 +130,10 @@ test('a change without a safe rollout has no commands', () => {
   expect(text).not.toMatch(/--election-timeout|etcdctl|Nothing to gain/);
 });
 
-test('the brief advice report omits the commands for a trade-off, but the full report includes them', () => {
-  const hasCommands = (advice: Advice, isBrief: boolean): boolean =>
-    adviceReport(advice, today, { isBrief }).sections.some(({ commands }) => commands?.length);
-  const tradeOff = { ...ADVICE, changes: [], tradeOffs: [TIMEOUTS] };
-  expect([hasCommands(ADVICE, true), hasCommands(tradeOff, true), hasCommands(tradeOff, false)]).toEqual([
-    true,
-    false,
-    true,
-  ]);
+test('the brief advice report has the settings, and says where the shell scripts are', () => {
+  const brief = printed(adviceReport(ADVICE, today, { isBrief: true }).sections);
+  expect(brief).toContain('--heartbeat-interval=50 --election-timeout=500');
+  expect(brief).not.toContain('etcdctl');
+  expect(brief).toMatch(/shell commands.*--report.*--out/s);
+  expect(textOf({ changes: [], tradeOffs: [TIMEOUTS] })).toContain('etcdctl');
 });

@@ -61,7 +61,9 @@ test('the leader is less tolerant of a network outage than of a pause, because T
     after: { heartbeatMs: 50, electionMs: 500 },
     tails: tailsOf(scenario),
   });
-  expect([disk, process]).toMatchObject([{ afterMs: 450, measuredMs: null }, { beforeMs: 900 }]);
+  expect(disk).toMatchObject({ afterMs: 450, measuredMs: null });
+  // Followers count ticks, so a pause of 900 ms can depose the leader if it begins at an unlucky moment.
+  expect(process!.beforeMs).toBeGreaterThanOrEqual(810);
   expect(network!.afterMs).toBeLessThan(process!.afterMs);
   expect(network!.afterMs).toBeLessThan(network!.beforeMs);
 });
