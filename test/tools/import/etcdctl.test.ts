@@ -117,3 +117,7 @@ test('import uses the last entry for each member if a file has several etcdctl o
   expect(found.map(({ kind }) => kind)).toEqual(['listed-member', 'listed-member', 'member-status', 'member-status']);
   expect(found[1]).toMatchObject({ name: 'm2', isLearner: false });
 });
+
+test('a database size that was replaced by dots is unknown', () => {
+  expect(readText(STATUS_TABLE.replace('1.2 GB', '   ...'), 'status')?.[0]).toMatchObject({ sizeBytes: 0 });
+});

@@ -159,6 +159,6 @@ function fieldRows(text: string): readonly Row[] {
 
 /** `20 kB`, or a number of bytes. */
 function bytesIn(size = ''): number {
-  const [, number = '0', unit = ''] = /^([\d.]+) ?([kMGT]?)B?$/.exec(size) ?? [];
+  const [, number = '0', unit = ''] = /^(\d+(?:\.\d+)?) ?([kMGT]?)B?$/.exec(size) ?? [];
   return Math.round(Number(number) * 1000 ** (['k', 'M', 'G', 'T'].indexOf(unit) + 1));
 }

@@ -67,7 +67,7 @@ export function hiddenMemberWarnings(parsedInputs: readonly ParsedInput[]): read
     const { value = '', source = '' } = flags.get('initial-cluster') ?? {};
     const hidden = value.split(',').filter((entry) => hasVariable(entry) && !ENTRY.test(entry));
     if (hidden.length === 0) return [];
-    return `${source}: members may be missing, since --initial-cluster has an unknown variable in ${hidden.join(',')}; add \`etcdctl member list -w json\``;
+    return `${source}: members may be missing, since --initial-cluster has an unknown variable in ${hidden.join(',')}; add \`etcdctl member list -w json\`, or write in its value, which Compose takes from .env`;
   });
 }
 

@@ -17,6 +17,12 @@ test.each([
   expect(importCase(name)).toMatchObject({ rttsMs: CITY_RTTS_MS, warnings: [] });
 });
 
+test('a rough time such as ~30 ms does not make another column win', () => {
+  const rows = ['~30 ms,55 ms', '50 ms,70 ms', '40 ms,68 ms'] as const;
+  expect(importTable(pairList('from,to,latency,max', rows))).toMatchObject({ rttsMs: RTTS, warnings: [] });
+  expect(() => importTable(pairList('from,to,Usual,Peak', rows))).toThrow('expected one column of RTTs');
+});
+
 describe('a column that is headed as the RTT', () => {
   test('wins although most of its cells are empty', () => {
     expect(importCase('one-down.csv')).toMatchObject({

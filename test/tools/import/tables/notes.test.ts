@@ -41,14 +41,10 @@ test.each([
   ['a pair list of other hosts', 'rome oslo 16\n'],
   ['a pair list without times', 'from,to,rtt\nparis,milan,slow\nparis,vienna,slow\n'],
   ['a table below a title', 'We measured this on Monday\n\nfrom,to,rtt\nparis,milan,16\nparis,vienna,timeout\n'],
-  ...['~16 ms', '15-17 ms', '16 ms avg'].map((time) => [
+  ...['15-17 ms', '16 ms avg'].map((time) => [
     `a pair list with times such as ${time}`,
     `from,to,rtt\nparis,milan,${time}\nparis,vienna,${time}\nmilan,vienna,${time}\n`,
   ]),
-  [
-    'a Markdown table of rough times',
-    '| From | To | RTT |\n|---|---|---|\n| paris | milan | ~16 ms |\n| paris | vienna | ~24 ms |\n| milan | vienna | ~20 ms |\n',
-  ],
   ...['from,to,rtt\n', ''].map((heading) => [
     `a timeout below four lines of text and the heading ${JSON.stringify(heading)}`,
     `${'We ran ping on each host\n'.repeat(4)}${heading}paris,milan,16\nparis,vienna,timeout\nmilan,vienna,20\n`,
