@@ -81,10 +81,9 @@ export function timeoutsIn({ raft }: ClusterFlags): { readonly heartbeatSec: num
 
 /** Assumed values for the timeouts that have no claim, with advice on which file would show them. */
 function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
-  const incomplete = setups.find(({ missing }) => missing.length > 0);
-  const { missing = [], source = '' } = incomplete ?? {};
+  const incomplete = setups.find(({ missing, unread }) => missing.length + unread.length > 0);
   const { usual = {} } = incomplete ?? setups.find((each) => each.usual === RANCHER) ?? {};
-  const advice = incomplete ? `Add ${missing.join(' and ')}, which ${source} reads.` : undefined;
+  const advice = incomplete && adviceFor(incomplete);
   const whose = Object.keys(usual).length > 0 ? "the distribution's default" : "etcd's default";
   const unclaimed = Object.entries(TIMEOUTS).filter(([flag]) => !claims.has(flag));
   const likely = unclaimed.map(([flag, own]): [string, Annotated] => {
@@ -100,6 +99,14 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
       return [flag, assumed(longer, TEN_HEARTBEATS, advice)];
     }),
   );
+}
+
+/** What would complete a setup. Of an unread word, only a variable's name is quoted, since any other word may be a password. */
+function adviceFor({ missing, unread, source }: Setup): string {
+  if (missing.length > 0) return `Add ${missing.join(' and ')}, which ${source} reads.`;
+  const variable = /^\$\{?([A-Za-z_]\w*)/.exec(unread[0]!)?.[1];
+  const part = variable === undefined ? 'a part that was not understood' : `the unknown variable ${variable}`;
+  return `The command in ${source} has ${part}. Add the log of a member's start, which has all flags.`;
 }
 
 /** Timeouts from two sources may be those of two members. If they do not fit each other, the election timeout is left to be assumed. */

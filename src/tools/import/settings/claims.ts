@@ -2,8 +2,8 @@
  * Decides which value each etcd flag has on each member, when several imported files (*sources*) state flags.
  *
  * A *setup* holds the flags with which one etcd is started. Its `form` says where they were found, `usual` has the defaults of
- * its Kubernetes distribution, and `missing` the files that it reads but that were not imported. A *claim* is its value for one
- * flag.
+ * its Kubernetes distribution, and `missing` the files that it reads but that were not imported. `unread` has the words of its
+ * command that were not understood. A *claim* is its value for one flag.
  */
 
 import { groupBy } from '../../../engine/index.js';
@@ -65,8 +65,8 @@ function byPrecedence(setups: readonly Setup[]): Claims {
 }
 
 /** What one setup says about each flag. If it is complete, a flag that it does not set has its default. */
-export function claimsOf({ form, source, flags, usual, missing }: Setup): Claims {
-  const hasAllFlags = form !== 'variables' && missing.length === 0;
+export function claimsOf({ form, source, flags, usual, missing, unread }: Setup): Claims {
+  const hasAllFlags = form !== 'variables' && missing.length === 0 && unread.length === 0;
   return new Map(
     SIMULATED_FLAGS.flatMap((flag): [string, Claim][] => {
       const given = flags.get(flag);

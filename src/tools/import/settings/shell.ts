@@ -65,8 +65,10 @@ function startedBy({ words, variables }: Invocation, depth: number): readonly In
   return invocationsIn(script, variables, depth + 1);
 }
 
-function assigned({ value }: Assignment, variables: Variables): string {
-  return value.type === 'Word' ? textOf(value, variables) : '';
+/** An array is not read, so it stays an unknown variable. So does the unknown beginning of a variable to which a script appends. */
+function assigned({ name, value, append }: Assignment, variables: Variables): string {
+  if (value.type !== 'Word') return `$${name}`;
+  return `${append ? (variables[name] ?? `$${name} `) : ''}${textOf(value, variables)}`;
 }
 
 /** A variable without quotes around it may hold several words, as `$ETCD_ARGS` does. */
@@ -74,6 +76,9 @@ function expanded(word: Word, variables: Variables): readonly string[] {
   const [part, ...others] = word.parts ?? [];
   const value = textOf(word, variables);
   const isBare = part !== undefined && others.length === 0 && /^(?:Simple|Parameter)Expansion$/.test(part.type);
+  // `${ETCD_ARGS:-}` only says that the variable may be unset.
+  if (isBare && value === '' && part.type === 'ParameterExpansion' && !(part.parameter in variables))
+    return [word.text];
   return isBare && value !== word.text ? value.split(/\s+/).filter((each) => each !== '') : [value];
 }
 
