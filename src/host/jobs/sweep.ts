@@ -42,6 +42,8 @@ export interface SweepOptions {
   readonly axes?: readonly SweepAxis[];
   /** Conditions that cells have to meet, in addition to the file's. */
   readonly where?: readonly string[] | undefined;
+  /** The scenario with these settings, axes and conditions, if the caller has parsed it. That has checked every cell, which is slow. */
+  readonly parsed?: Extract<Parsed, { ok: true }>;
   readonly replications?: number | undefined;
   /** Replicates each cell until its metrics have this precision, `replications` times at most. */
   readonly until?: readonly Precision[] | undefined;
@@ -95,7 +97,7 @@ export interface SweepOutput {
 export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const { text, fileName, set = [], axes: vary, where, plugIns = [] } = options;
   const choices = choicesWith(await describePlugIns(plugIns));
-  const parsed = parseScenario(text, fileName, { set, vary, where, choices, runsOnlyCells: true });
+  const parsed = options.parsed ?? parseScenario(text, fileName, { set, vary, where, choices, runsOnlyCells: true });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { sweep } = parsed.scenario;
   options.onParsed?.(parsed);
