@@ -49,8 +49,8 @@ export interface RequestStory {
 /** Waits that add up to less than this share of the latency share one row. */
 const MIN_ROW_RATIO = 0.01;
 const SHORT_WAITS = 'shorter waits';
-/** The sentence restates the largest rows until they make up this share of the latency, but no more than `MAX_RESTATED`. */
-const RESTATED_RATIO = 0.8;
+/** The sentence restates the rows that have at least this share of the largest, but no more than `MAX_RESTATED`. */
+const RESTATED_RATIO = 0.2;
 const MAX_RESTATED = 3;
 /** A request counts as slow at this multiple of the usual latency. */
 const SLOW_FACTOR = 1.25;
@@ -79,7 +79,7 @@ export function requestStory(recording: Recording, row: number, usual: UsualRun 
 
   // Make the rows.
   const usByText = rollup(waits, totalUs, (wait) => waitText(recording, wait));
-  const largest = isNormal ? [] : largestOf(usByText, tookUs);
+  const largest = isNormal ? [] : largestOf(usByText);
   const isShort = (text: string): boolean =>
     usByText.get(text)! < MIN_ROW_RATIO * tookUs && !largest.some((each) => each.text === text);
   const rowsOf = (own: readonly Wait[]): readonly WaitRow[] =>
@@ -98,7 +98,11 @@ export function requestStory(recording: Recording, row: number, usual: UsualRun 
     title: say.title(noun, recording.members[columns.member[row]!], outcome, tookUs),
     reason: sentences(
       attemptsText(recording, attempts, outcome === 'answered'),
-      isNormal ? say.isNormal(noun, route.isThroughLeader) : largest.length > 0 ? say.waitedFor(largest) : '',
+      isNormal
+        ? say.isNormal(noun, route.isThroughLeader)
+        : largest.length > 0
+          ? say.waitedFor(attempts.length > 1 ? `The ${noun}` : 'It', largest)
+          : '',
       isProposalLost ? say.proposalNotRepeated() : '',
       outcome === 'failed' ? say.endedWith(errors[columns.error[row]!]!) : '',
       outcome === 'waiting' ? say.stillWaiting() : '',
@@ -124,10 +128,10 @@ function sortOf(recording: Recording, { name, message }: Wait): string {
   return name === 'message' ? messageNoun(recording, message!) : name;
 }
 
-function largestOf(usByText: ReadonlyMap<string, number>, tookUs: number): readonly Pick<WaitRow, 'text' | 'us'>[] {
+function largestOf(usByText: ReadonlyMap<string, number>): readonly Pick<WaitRow, 'text' | 'us'>[] {
   const largest: Pick<WaitRow, 'text' | 'us'>[] = [];
   for (const [text, us] of [...usByText].sort((a, b) => b[1] - a[1]).slice(0, MAX_RESTATED)) {
-    if (sum(largest, (each) => each.us) < RESTATED_RATIO * tookUs) largest.push({ text, us });
+    if (us >= RESTATED_RATIO * (largest[0]?.us ?? 0)) largest.push({ text, us });
   }
   return largest;
 }

@@ -20,11 +20,11 @@ export function isNormal(noun: string, isThroughLeader: boolean): string {
 }
 
 /** `It waited 640 ms for m2's disk and 230 ms for a new leader.` */
-export function waitedFor(waits: readonly { readonly text: string; readonly us: number }[]): string {
+export function waitedFor(subject: string, waits: readonly { readonly text: string; readonly us: number }[]): string {
   const parts = waits.map(({ text, us }) => `${durationText(us)} for ${text}`);
   // A part with a relative clause needs a comma at its end.
   const hasClause = parts.slice(0, -1).some((part) => part.includes(','));
-  return `It waited ${hasClause ? `${parts.slice(0, -1).join(', ')}, and ${parts.at(-1)}` : listed(parts)}.`;
+  return `${subject} waited ${hasClause ? `${parts.slice(0, -1).join(', ')}, and ${parts.at(-1)}` : listed(parts)}.`;
 }
 
 /** @param responder undefined if no attempt succeeded */

@@ -41,14 +41,16 @@ const WHYS: Examples<typeof why> = {
     ['read', false],
   ],
   waitedFor: [
-    [[{ text: "m2's disk", us: 640_000 }]],
+    ['The read', [{ text: "m2's disk", us: 640_000 }]],
     [
+      'It',
       [
         { text: "m2's disk", us: 640_000 },
         { text: 'a new leader', us: 230_000 },
       ],
     ],
     [
+      'It',
       [
         { text: 'm1, which was down', us: S },
         { text: 'a new leader', us: 230_000 },
