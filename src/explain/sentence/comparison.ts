@@ -8,7 +8,7 @@
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { durationText } from '../../words/duration.js';
 import { balancerChoices, hasBalancer } from './balancer-clause.js';
-import type { Control, MenuChoice, Sentence } from './control.js';
+import { type Control, type MenuChoice, plainText, type Sentence, type SentencePart } from './control.js';
 import { type DescribedScenario, writtenAt } from './described.js';
 import { delayKind, distanceEdits, distancePath, distanceUs } from './distance-clause.js';
 import { sentenceOf } from './sentence.js';
@@ -98,13 +98,39 @@ function delayChoices(described: DescribedScenario): readonly MenuChoice[] {
 }
 
 /**
- * What sets one scenario apart from another, in the words of its own sentence: `pick leader`.
+ * What sets one scenario apart from another, as a phrase from its own sentence: `pick leader`.
  *
- * @returns empty if their sentences are the same
+ * @returns empty if their sentences are the same, or if the words that differ make no sense without their clause
  */
 export function differingWords(settings: ResolvedScenario, other: ResolvedScenario): string {
-  const words = controlTexts(sentenceOf(other));
-  return [...controlTexts(sentenceOf(settings))]
-    .flatMap(([id, text]) => (words.get(id) === text ? [] : [text]))
-    .join(', ');
+  const { controls, isPhrase } = differingControls(sentenceOf(settings), sentenceOf(other));
+  return isPhrase ? controls.map(({ text }) => text).join(', ') : '';
+}
+
+/** Like `differingWords`, but whole clauses if the words alone make no sense: `after 12 s the leader crashes for 10 s`. */
+export function captionOf(settings: ResolvedScenario, other: ResolvedScenario): string {
+  const sentence = sentenceOf(settings);
+  const { controls, isPhrase } = differingControls(sentence, sentenceOf(other));
+  if (isPhrase) return controls.map(({ text }) => text).join(', ');
+
+  // Split the sentence into clauses at its punctuation, and keep those that have a differing control.
+  const clauses: SentencePart[][] = [[]];
+  for (const part of sentence) {
+    const [first, ...others] = typeof part === 'string' ? part.split(/[,.](?: and)?(?: |$)/) : [part];
+    clauses.at(-1)!.push(first!);
+    clauses.push(...others.map((each) => [each]));
+  }
+  const differing = clauses.filter((clause) => controls.some((control) => clause.includes(control)));
+  return differing.map((clause) => plainText(clause).trim()).join(', ');
+}
+
+/** The controls that the other sentence lacks or words differently. They are a phrase unless one is new, or a number without a unit. */
+function differingControls(sentence: Sentence, other: Sentence) {
+  const texts = controlTexts(other);
+  const controls = sentence.filter(
+    (part): part is Control => typeof part !== 'string' && part.text !== '' && texts.get(part.id) !== part.text,
+  );
+  const isBare = ({ id, text }: Control): boolean =>
+    (!texts.has(id) && id !== 'togetherness') || /^[\d.,]+$/.test(text);
+  return { controls, isPhrase: !controls.some(isBare) };
 }

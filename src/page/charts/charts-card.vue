@@ -4,7 +4,7 @@
 -->
 <script setup lang="ts">
 import { computed, ref, shallowRef, watchEffect } from 'vue';
-import { differingWords } from '../../explain/sentence/comparison.js';
+import { captionOf } from '../../explain/sentence/comparison.js';
 import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
@@ -33,7 +33,7 @@ const before = computed(() => {
 const captions = computed(() => {
   const [one, other] = panels.value.map(({ settings }) => settings);
   if (other === undefined) return [];
-  const words = [differingWords(one!, other) || 'before', differingWords(other, one!) || 'now'];
+  const words = [captionOf(one!, other) || 'before', captionOf(other, one!) || 'now'];
   return panels.value.map((panel, i) => ({ words: words[i]!, answer: verdictOf(panel).answer }));
 });
 

@@ -2,7 +2,7 @@
  * Exports the charts of the current run as an SVG or PNG file, laid out as a slide. If a run is pinned for comparison, the
  * two runs are drawn side by side.
  */
-import { differingWords } from '../../explain/sentence/comparison.js';
+import { captionOf } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
 import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
 import { COLORS } from '../../report/figures/colors.js';
@@ -61,7 +61,7 @@ function chartsPicture(charts: readonly Chart[], runs: readonly JudgedRun[]): st
   // Above each run's column: its result as the title, then its scenario, or how it differs from the other run.
   runs.forEach((run, i) => {
     const position = { x: SLIDE.edge + i * (panelWidth + GAP), y: SLIDE.edge + 14 };
-    const words = runs.length > 1 ? differingWords(run.settings, runs[1 - i]!.settings) : '';
+    const words = runs.length > 1 ? captionOf(run.settings, runs[1 - i]!.settings) : '';
     const lines = [
       ...wrapText(verdictOf(run).answer, { width: panelWidth, size: 20 }).map((line) => ({ line, ...TITLE })),
       ...wrapText(words || plainText(sentenceOf(run.settings)), { width: panelWidth, size: 12 }).map((line) => ({

@@ -4,7 +4,7 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { differingWords } from '../../explain/sentence/comparison.js';
+import { captionOf } from '../../explain/sentence/comparison.js';
 import BandLegend from '../charts/band-legend.vue';
 import { type Chart, stableAxisLimit } from '../charts/chart.js';
 import ChartPlot from '../charts/chart-plot.vue';
@@ -21,7 +21,7 @@ const run = computed(() => session.run.value!);
 const panels = computed(() => (pinned.value === undefined ? [run.value] : [pinned.value, run.value]));
 const captions = computed(() => {
   const [one, other] = panels.value.map(({ settings }) => settings);
-  return other === undefined ? [] : [differingWords(one!, other) || 'before', differingWords(other, one!) || 'now'];
+  return other === undefined ? [] : [captionOf(one!, other) || 'before', captionOf(other, one!) || 'now'];
 });
 const endSec = computed<number>((before) =>
   stableAxisLimit(before, Math.max(...panels.value.map(({ recording }) => lengthSec(recording)))),
