@@ -10,7 +10,7 @@ import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { packRun } from '../../src/page/share/link.js';
 import { simulate } from '../../src/page/simulate.js';
 import { durationText } from '../../src/words/duration.js';
-import { linkTo, open, startChromium } from './chromium.js';
+import { linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
 import { recorded } from './recorded.js';
 
 const ORACLE_RUNS = 30;
@@ -105,6 +105,24 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
     await page.locator('.range', { hasText: /, 20\spairs/ }).waitFor();
     expect(troubles).toEqual([]);
+  });
+
+  test('state no result of a comparison while its pairs are running', async () => {
+    const { page } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
+    await page.evaluate(`{
+      const post = Worker.prototype.postMessage;
+      Worker.prototype.postMessage = function (order) { if (order.replication < 7) post.call(this, order); };
+    }`);
+    await page.getByRole('button', { name: 'compare with …' }).click();
+    await page.getByRole('option', { name: 'the same without faults' }).click();
+    await page.locator('.range', { hasText: /pair\s8\sof\s20/ }).waitFor();
+    expect(await page.locator('.answer strong').textContent()).toBe('Comparing…');
+  });
+
+  test('call a significant difference of microseconds not material', async () => {
+    const { page } = await open(browser, { hash: '#/ask/balancers-stacked', reducedMotion: 'reduce' });
+    await page.locator('.range', { hasText: 'pairs' }).waitFor();
+    expect(await page.locator('.answer strong').textContent()).toMatch(/^No (material|significant) difference/);
   });
 
   test('offer more pairs for an undecided comparison in an embed', async () => {

@@ -6,7 +6,7 @@
 import { applyPalette, GIFEncoder } from 'gifenc';
 import { createApp, nextTick } from 'vue';
 import { parse, stringify } from 'yaml';
-import { differingWords } from '../../explain/sentence/comparison.js';
+import { captionOf } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
 import { COLORS } from '../../report/figures/colors.js';
 import { sentences } from '../../words/list.js';
@@ -17,7 +17,7 @@ import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
 import { currentVerdict, keyMetrics, runStory, ways } from '../shown-run.js';
-import { currentAnswer } from '../verdict/more-runs.js';
+import { currentAnswer, isAboutPairs } from '../verdict/more-runs.js';
 import { type DecisiveSeconds, decisiveSeconds, framesOf } from './decisive-seconds.js';
 import { packRun } from './link.js';
 import { linkReach, pageAddress } from './page-address.js';
@@ -74,14 +74,15 @@ export async function pictureOf(format: PictureFormat, progress: (share: number)
 async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWords> {
   const { settings, recording } = session.run.value!;
   const other = session.pinned.value?.settings;
-  const instead = other === undefined ? '' : differingWords(other, settings);
+  const instead = other === undefined ? '' : captionOf(other, settings);
   const { answer, range, means } = currentAnswer.value;
   return {
     question: askedQuestion.value,
     answer,
     range,
     reason: sentences(
-      means && `${means} In this run:`,
+      means,
+      isAboutPairs.value && currentVerdict.value!.isDifference ? 'In this run:' : '',
       currentVerdict.value!.reason,
       currentVerdict.value!.cause?.replace(/\n(- )?/g, ' '),
     ),

@@ -10,17 +10,23 @@ import { openedCounterexample } from '../report/opened.js';
 import { session } from '../session.js';
 import { askedQuestion } from '../share/question.js';
 import { currentVerdict, runStory, ways } from '../shown-run.js';
+import { currentAnswer, useMoreRuns } from '../verdict/more-runs.js';
 import { slidesOf } from './slides.js';
 import StoryFrame from './story-frame.vue';
 
 /** At most this much of the run is played before a slide. It is enough for a whole election timeout of etcd. */
 const MAX_LEAD_US = 2_000_000;
 
+useMoreRuns({ isForDifferences: true });
+
 const run = computed(() => session.run.value!);
 /** The text of the last slide: the run's result, or the violation if the run is a counterexample. */
 const ending = computed(() => {
   const counterexample = openedCounterexample.value;
-  if (counterexample === undefined) return currentVerdict.value!;
+  if (counterexample === undefined) {
+    const { answer, means } = currentAnswer.value;
+    return { answer, reason: means || currentVerdict.value!.reason };
+  }
   // Only the first sentence of the reason is shown; the rest is technical detail.
   const { answer = '', reason = '' } = violationSection(counterexample);
   return { answer, reason: reason.split(/(?<=\.) /)[0] };

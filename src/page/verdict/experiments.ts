@@ -4,7 +4,13 @@
  */
 import { LRUCache } from 'lru-cache';
 import { shallowRef, watch } from 'vue';
-import { type Budget, DEFAULT_BUDGET, type Findings, NO_BUDGET } from '../../analysis/judging/experiments/findings.js';
+import {
+  type Budget,
+  DEFAULT_BUDGET,
+  type Findings,
+  LARGE_BUDGET,
+  NO_BUDGET,
+} from '../../analysis/judging/experiments/findings.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { keyOf } from '../known-runs.js';
 import { type PlayedRun, session } from '../session.js';
@@ -43,7 +49,7 @@ export function useExperiments(): void {
     session.run,
     (run, _, onCleanup) => {
       if (run === undefined || run.settings.faults.length === 0 || findings.value !== undefined) return;
-      const timer = setTimeout(() => void investigate(run, DEFAULT_BUDGET), DEBOUNCE_MS);
+      const timer = setTimeout(() => void investigate(run, budgetFor(run)), DEBOUNCE_MS);
       onCleanup(() => {
         clearTimeout(timer);
         thread.stop();
@@ -51,6 +57,11 @@ export function useExperiments(): void {
     },
     { immediate: true },
   );
+}
+
+/** A single fault needs only a few experiments, each about as long as the run that the user has just waited for. */
+function budgetFor({ settings }: PlayedRun): Budget {
+  return settings.faults.length === 1 ? LARGE_BUDGET : DEFAULT_BUDGET;
 }
 
 /** Runs the experiments without a budget, as `etcdsim run --explain` does. */

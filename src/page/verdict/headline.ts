@@ -5,7 +5,7 @@
  */
 import { metricTitle } from '../../explain/report/metric-words.js';
 import { differingWords, distanceChange } from '../../explain/sentence/comparison.js';
-import { resultText } from '../../explain/sweep/comparison-words.js';
+import { isNotable, resultText } from '../../explain/sweep/comparison-words.js';
 import type { Verdict, VerdictMetric } from '../../explain/verdict/answer.js';
 import { differenceText, differenceVerdict } from '../../explain/verdict/difference.js';
 import { metricText } from '../../explain/verdict/key-metrics.js';
@@ -63,7 +63,7 @@ export function meanAnswerOf(
 ): MeanAnswer {
   const { outcome, paired } = result;
   let answer = needsMoreRuns(result) ? 'Undecided: the difference may be chance.' : `${capital(resultText(outcome))}.`;
-  if (outcome.kind === 'different') {
+  if (isNotable(outcome)) {
     const subject = distanceChange(run.settings, pinned.settings)?.subject ?? 'The change';
     answer =
       pickLeaderAnswer(run, pinned, paired.difference, figure) ?? differenceText(paired.difference, figure, subject);

@@ -47,6 +47,9 @@ export const comparison = shallowRef<AlternativeComparison>();
 /** The result of all pairs with the pinned run, which replaces that of the one pair on the page. */
 const meanAnswer = shallowRef<MeanAnswer>();
 
+/** How far the first pairs with the pinned run have come. Undefined once they have ended, or if none can run. */
+const firstPairs = shallowRef<{ readonly done: number; readonly all: number; readonly isStopped?: true }>();
+
 /** The offer to add pairs to an undecided comparison. */
 interface Offer {
   /** How many pairs there will be in all. */
@@ -61,17 +64,28 @@ const showsUndecided = ref(false);
 /** Whether the last attempt to add pairs gave no result. */
 const haveMorePairsFailed = ref(false);
 
-/** Why an undecided comparison has no offer; otherwise empty. */
+/** Why an undecided or unfinished comparison does not go on; otherwise empty. */
 export const noOfferReason = computed((): string => {
-  if (!showsUndecided.value) return '';
+  if (!showsUndecided.value && firstPairs.value === undefined) return '';
   if (haveMorePairsFailed.value) return 'A further run was too long or gave no exact value.';
   return session.errors.value.length > 0 ? 'More runs need valid YAML.' : '';
 });
+
+/** Whether the headline is about several pairs of runs, or waits for them. */
+export const isAboutPairs = computed(() => firstPairs.value !== undefined || meanAnswer.value !== undefined);
 
 /** The headline, the line below it, and for a comparison the two means once they are known. */
 export const currentAnswer = computed((): MeanAnswer => {
   const { answer = '', isDifference = false } = currentVerdict.value ?? {};
   if (!isDifference) return { answer, range: range.value, means: '' };
+  if (firstPairs.value !== undefined) {
+    const { done, all, isStopped } = firstPairs.value;
+    return {
+      answer: 'Comparing…',
+      range: isStopped ? '' : `running pair ${Math.min(done + 1, all)} of ${all}`,
+      means: '',
+    };
+  }
   return meanAnswer.value ?? { answer, range: 'in this one run; others may differ', means: '' };
 });
 
@@ -92,6 +106,7 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
       range.value = '';
       comparison.value = undefined;
       meanAnswer.value = undefined;
+      firstPairs.value = undefined;
       showsUndecided.value = false;
       haveMorePairsFailed.value = false;
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
@@ -109,6 +124,7 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
 function stop(): void {
   current = undefined;
   offer.value = undefined;
+  firstPairs.value &&= { ...firstPairs.value, isStopped: true };
   thread.stop();
 }
 
@@ -150,14 +166,23 @@ class MoreRuns {
     if (figure === undefined) return;
     const pinned = session.pinned.value?.text === this.run.text ? undefined : session.pinned.value;
     const compare: Comparing = (stage) =>
-      pinned ? this.compareWithPinned(pinned, figure, stage) : this.tryAlternatives(stage);
+      pinned ? this.compareWithPinned(pinned, figure, stage.pairs) : this.tryAlternatives(stage);
+
+    const hasFaults = [this.run, pinned].some((run) => run !== undefined && run.settings.faults.length > 0);
+    if (pinned !== undefined) {
+      // The one pair on the page is no result, so the headline waits for all pairs.
+      const pairs = hasFaults ? RUNS_WITH_FAULTS : FIRST_PAIRS;
+      firstPairs.value = { done: 0, all: pairs };
+      await this.extend(compare, pairs);
+      if (this.isCurrent) firstPairs.value = undefined;
+      return;
+    }
 
     // With faults, the first pairs can only show that more are needed, and those follow without a click.
-    const hasFaults = [this.run, pinned].some((run) => run !== undefined && run.settings.faults.length > 0);
     const isUndecided = await compare({ pairs: FIRST_PAIRS, isFinal: !hasFaults });
     if (isUndecided && hasFaults) offer.value = { pairs: RUNS_WITH_FAULTS };
     else if (isUndecided) this.offerMore(compare, FIRST_PAIRS);
-    if (pinned === undefined) await this.findRange(figure);
+    await this.findRange(figure);
     if (hasFaults) await this.extend(compare, RUNS_WITH_FAULTS);
   }
 
@@ -195,8 +220,8 @@ class MoreRuns {
   }
 
   /** Finds out whether the run differs from the pinned run on average. */
-  private async compareWithPinned(pinned: PlayedRun, figure: VerdictMetric, stage: Stage): Promise<boolean> {
-    const found = await this.pairsWith(pinned.text, figure, stage.pairs);
+  private async compareWithPinned(pinned: PlayedRun, figure: VerdictMetric, pairs: number): Promise<boolean> {
+    const found = await this.pairsWith(pinned.text, figure, pairs);
     if (found === undefined) return false;
     if (found.isCutShort) {
       meanAnswer.value = { answer: CUT_SHORT.answer, range: CUT_SHORT.reason, means: '' };
@@ -205,7 +230,6 @@ class MoreRuns {
     }
     const result = pairedResultOf({ values: found.own, reference: found.others }, figure);
     const isUndecided = needsMoreRuns(result);
-    if (!isUndecided && !stage.isFinal) return false;
     meanAnswer.value = meanAnswerOf(result, figure, { run: this.run, pinned });
     showsUndecided.value = isUndecided;
     return isUndecided;
@@ -241,8 +265,9 @@ class MoreRuns {
       const found = (await this.resultOf(other, offset))?.metrics[figure.metric];
       if (found === undefined || found.isLowerBound || this.peakEvents > 2 * MAX_EVENTS) return undefined;
       others.push(found);
+      if (!(await this.replicateUpTo(offset + 1))) return undefined;
+      firstPairs.value &&= { done: offset + 1, all: count };
     }
-    if (!(await this.replicateUpTo(count))) return undefined;
     const own = this.values(figure)
       .slice(0, count)
       .filter((value) => value !== undefined);
