@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packRun } from '../../src/page/share/link.js';
@@ -153,6 +154,31 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect([...troubles, ...report.troubles]).toEqual([]);
   });
 
+  test('comes back with its results when it was closed and the user goes back', async () => {
+    const { page, press, card } = await opened(1280);
+    await card.getByLabel('Points').fill('2');
+    await card.getByLabel('Runs each').fill('1');
+    await press('Run');
+    const table = await tableOf(page);
+    await press('Close');
+    await page.waitForURL((url) => !url.hash.includes('draft'));
+    await page.goBack();
+    expect(await tableOf(page)).toEqual(table);
+  });
+
+  test('is saved with its results, which the file shows without simulating the sweep again', async () => {
+    const { page, press, card } = await opened(1280);
+    await card.getByLabel('Points').fill('2');
+    await card.getByLabel('Runs each').fill('2');
+    await press('Run');
+    const table = await tableOf(page);
+    await press('Share');
+    const file = await saved(page, 'Save as an interactive report', emptyFolder());
+    await page.addInitScript(GATE.replace('allowed = 4', 'allowed = 0'));
+    await page.goto(String(pathToFileURL(file)));
+    expect(await tableOf(page)).toEqual(table);
+  });
+
   test('preselects the election time as the metric for the election question', async () => {
     const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Sweep' }).click();
@@ -201,6 +227,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
       await follow(hash);
       await page.getByText(progress).waitFor();
       expect(await cardOf(page).locator('[type=submit]').textContent()).toBe('Run');
+      expect(await cardOf(page).locator('.empty').textContent()).toContain('Press Run');
     }
     expect(troubles).toEqual([]);
   });

@@ -33,8 +33,13 @@ export async function packForReport(recording: Recording, maxCharacters = MAX_CH
 
 /** A recording as JSON followed by its numeric columns, deflated and in base64url. The same in Node and in browsers. */
 export async function packRecording(recording: Recording): Promise<string> {
+  return packData(recording);
+}
+
+/** Packs any plain data in the same way. */
+export async function packData(data: unknown): Promise<string> {
   const columns = new ByteWriter();
-  const rest = JSON.stringify(recording, (_, value: unknown) => {
+  const rest = JSON.stringify(data, (_, value: unknown) => {
     if (!isTable(value)) return value;
     writeTable(columns, value);
     return Object.fromEntries(Object.entries(value).map(([name, { length }]) => [name, { rows: length }]));
@@ -48,10 +53,14 @@ export async function packRecording(recording: Recording): Promise<string> {
 }
 
 export async function unpackRecording(text: string): Promise<Recording> {
+  return (await unpackData(text)) as Recording;
+}
+
+export async function unpackData(text: string): Promise<unknown> {
   const reader = new ByteReader(await pipeBytes(new DecompressionStream('deflate-raw'), fromBase64Url(text)));
   const head = new TextDecoder().decode(reader.take(reader.readVarint()));
   const rest = JSON.parse(head) as unknown;
-  return withColumns(rest, reader) as Recording;
+  return withColumns(rest, reader);
 }
 
 type Table = Readonly<Record<string, Float64Array>>;

@@ -44,6 +44,14 @@ function currentDraft(): string {
 
 /** Starts storing drafts. Call it once. */
 export function keepDrafts(): void {
+  // Closing a sweep begins a new history entry, so that the back button returns to the sweep.
+  watch(
+    isSweeping,
+    (isOpen) => {
+      if (!isOpen && addressed !== undefined) draftId = undefined;
+    },
+    { flush: 'sync' },
+  );
   watch([session.text, ownQuestion, isExercise, isSweeping, form], storeDraft, { flush: 'sync' });
   // The browser asks the user before it discards the page.
   addEventListener('beforeunload', (event) => {

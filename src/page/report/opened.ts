@@ -6,7 +6,7 @@
  */
 import { computed, ref } from 'vue';
 import { registerPlugIns } from '../../explain/read-scenario.js';
-import { unpackRecording } from '../../explain/recording/packed.js';
+import { unpackData, unpackRecording } from '../../explain/recording/packed.js';
 import type { ScenarioRun } from '../../explain/report/content.js';
 import { textOfRun } from '../../explain/report/run-list.js';
 import { leaveDraft, resumeDraft } from '../navigation/draft.js';
@@ -15,8 +15,8 @@ import { withoutDraft } from '../navigation/place.js';
 import { player } from '../player.js';
 import { session, validScenario } from '../session.js';
 import { restoreQuestion } from '../share/question.js';
-import type { SavedContent } from '../share/save.js';
-import { restoreSweep } from '../sweep/shown-sweep.js';
+import { restoreResults, type SavedResults } from '../sweep/running-sweep.js';
+import { plan, restoreSweep } from '../sweep/shown-sweep.js';
 import { cacheFindings } from '../verdict/experiments.js';
 import { content } from './content.js';
 
@@ -76,11 +76,13 @@ async function openFromUrl(): Promise<void> {
 
 /** Simulates a scenario. A report that was saved from the page also gets back its question, comparison, sweep and playback time. */
 async function openScenario(text: string): Promise<void> {
-  const { shared } = content as SavedContent;
+  const { shared, sweepResults } = content!;
   if (shared === undefined) return session.open(text);
   restoreQuestion(shared);
   await session.open(text, shared.pinned, shared);
+  const results = sweepResults === undefined ? [] : ((await unpackData(sweepResults)) as SavedResults);
   restoreSweep(shared.sweep, { isExercise: shared.hidesAnswer });
+  if (plan.value !== undefined) restoreResults(plan.value, results);
   const recording = session.run.value?.recording;
   if (recording !== undefined) player.seek(recording.startUs + shared.atS * 1e6);
 }

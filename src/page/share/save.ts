@@ -3,28 +3,24 @@
  * `content` is that JSON if the running page is itself a report.
  */
 
-import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
+import { packData } from '../../explain/recording/packed.js';
+import { CONTENT_ID, REPORT_ID } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
 import { runSection } from '../../explain/report/run-section.js';
 import type { ReportSection, SectionCell } from '../../explain/report/section.js';
 import { sweepReport } from '../../explain/sweep/sweep-report.js';
 import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
-import { content } from '../report/content.js';
+import { content, type SavedContent } from '../report/content.js';
+import { openedFailures } from '../report/opened.js';
 import { type PlayedRun, session } from '../session.js';
 import { plainVerdict } from '../shown-run.js';
 import { toSweptScenario } from '../sweep/plan.js';
-import { runningSweepOf } from '../sweep/running-sweep.js';
+import { runningSweepOf, savedResultsOf } from '../sweep/running-sweep.js';
 import { plan } from '../sweep/shown-sweep.js';
 import { findings } from '../verdict/experiments.js';
 import { headlineOf } from '../verdict/headline.js';
-import type { SharedRun } from './link.js';
 import { withoutSecrets } from './link.js';
 import { shownRun } from './question.js';
-
-/** A report that the page saves has all that a link would have. */
-export interface SavedContent extends ReportContent {
-  readonly shared?: SharedRun | undefined;
-}
 
 /** Hands a file to the reader, as a download. */
 export function saveFile(name: string, content: Blob | string, type = 'text/plain'): void {
@@ -43,10 +39,13 @@ export function fileNameOf(scenarioName: string): string {
 }
 
 /** Saves a run as a report: this page with the scenario in it, which plays the run again wherever it is opened. */
-export function saveReport(run: PlayedRun): void {
+export async function saveReport(run: PlayedRun): Promise<void> {
   const shared = shownRun();
   // The scenario may be newer than the run.
   const isOfThisRun = shared?.text === run.text;
+  const failures = isOfThisRun && !shared.hidesAnswer ? openedFailures.value : [];
+  // The static text is visible before the app starts, so it is left out if the answer is to be hidden.
+  const sections = shared?.hidesAnswer ? [] : staticSections(isOfThisRun ? run : undefined, failures);
   const own: SavedContent = {
     shared: shared && withoutSecrets(shared),
     version: __BUILD__,
@@ -56,26 +55,24 @@ export function saveReport(run: PlayedRun): void {
         scenario: 0,
         set: [],
         replication: session.replication.value,
+        failures,
         findings: isOfThisRun ? findings.value : undefined,
       },
     ],
     files: content?.files ?? {},
     plugIns: content?.plugIns ?? [],
     isOneRun: true,
+    sweepResults: plan.value && !shared?.hidesAnswer ? await packData(savedResultsOf(plan.value)) : undefined,
   };
   const title = `${shared?.question ?? run.settings.name}: etcdsim`;
-  const html = reportDocument(emptyPage(), {
-    title,
-    // The static text is visible before the app starts, so it is left out if the answer is to be hidden.
-    sections: shared?.hidesAnswer ? [] : staticSections(isOfThisRun ? run : undefined),
-    content: own,
-  });
+  const html = reportDocument(emptyPage(), { title, sections, content: own });
   saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
 }
 
 /** What the file shows without scripts: the sweep if one is open, and otherwise the run. */
-function staticSections(run: PlayedRun | undefined): readonly ReportSection[] {
-  if (plan.value === undefined) return run === undefined ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))];
+function staticSections(run: PlayedRun | undefined, failures: readonly string[]): readonly ReportSection[] {
+  if (plan.value === undefined)
+    return run === undefined ? [] : [{ ...runSection(run, headlineOf(run, plainVerdict.value!)), evidence: failures }];
   const cells = runningSweepOf(plan.value).cells.value;
   const { runs, metric } = plan.value;
   if (cells.length < runs.length || (metric !== undefined && !cells.some(({ metrics }) => metric in metrics))) {

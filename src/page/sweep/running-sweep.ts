@@ -87,6 +87,18 @@ export class RunningSweep {
 const recent = new LRUCache<string, RunningSweep>({ max: 8 });
 const recentResults = new LRUCache<string, Results>({ max: 8 });
 
+/** The finished runs of a plan, as plain data for a saved file. */
+export type SavedResults = readonly (readonly [string, Pick<CellResult, 'metrics' | 'conditions'>])[];
+
+export function savedResultsOf({ cellsKey }: SweepPlan): SavedResults {
+  return [...(recentResults.get(cellsKey) ?? [])];
+}
+
+/** Takes over the runs of a saved file. Call it before the sweep's card shows the plan. */
+export function restoreResults({ cellsKey }: SweepPlan, saved: SavedResults): void {
+  if (!recentResults.has(cellsKey)) recentResults.set(cellsKey, new Map(saved));
+}
+
 /** The runs of a plan. Another metric or baseline needs no new runs, and more replications need only the additional runs. */
 export function runningSweepOf(plan: SweepPlan): RunningSweep {
   const results = recentResults.get(plan.cellsKey) ?? new Map();

@@ -35,7 +35,8 @@ const action = computed(() => {
 
 const emptyText = computed(() => {
   const runs = plan.value?.runs.length ?? 0;
-  if (isRunning.value || runs <= MAX_UNASKED_RUNS) return 'The curves fill in as the runs finish.';
+  if (isRunning.value) return 'The curves fill in as the runs finish.';
+  if (runs <= MAX_UNASKED_RUNS) return 'Press Run to see the curves.';
   return `This sweep has ${runs} runs, too many to start by itself. Press Run.`;
 });
 
