@@ -7,6 +7,7 @@
 import { computed } from 'vue';
 import AccuracyView from './accuracy/accuracy-view.vue';
 import EmbedView from './embed/embed-view.vue';
+import { LESSONS } from './lessons/index.js';
 import LessonList from './lessons/lesson-list.vue';
 import LessonView from './lessons/lesson-view.vue';
 import { keepDrafts } from './navigation/draft.js';
@@ -15,6 +16,7 @@ import { isPlayground, place } from './navigation/place.js';
 import RunningNotice from './navigation/running-notice.vue';
 import SiteHeader from './navigation/site-header.vue';
 import PlaygroundView from './playground-view.vue';
+import { PUZZLES } from './puzzles/index.js';
 import PuzzleView from './puzzles/puzzle-view.vue';
 import { content } from './report/content.js';
 import { showsReport, startReport } from './report/opened.js';
@@ -29,7 +31,16 @@ keepDrafts();
 if (content === undefined) followAddress();
 else startReport();
 
+/** Says so if the address names a lesson or puzzle that does not exist. The list of all is then shown instead. */
+const missing = computed(() => {
+  const now = place.value;
+  if (now.kind !== 'lesson' && now.kind !== 'puzzle') return undefined;
+  const exists = (now.kind === 'lesson' ? LESSONS : PUZZLES).some(({ name }) => name === now.name);
+  return exists ? undefined : `This version of etcdsim has no ${now.kind} called "${now.name}".`;
+});
+
 const isReady = computed(() => {
+  if (missing.value !== undefined) return true;
   if (showsReport.value) return !content?.isOneRun;
   // An embed sets `data-ready` itself.
   if (place.value.kind === 'embed') return false;
@@ -39,13 +50,14 @@ const isReady = computed(() => {
 </script>
 
 <template>
-  <template v-if="!showsStory && place.kind !== 'embed'">
+  <template v-if="(!showsStory || missing) && place.kind !== 'embed'">
     <SiteHeader />
     <SharePanel />
   </template>
   <!-- Tests and reports wait for `data-ready`, which means that the view has its content. -->
   <main :data-ready="isReady ? '' : undefined">
-    <StoryView v-if="showsStory" />
+    <LessonList v-if="missing" :notice="missing" />
+    <StoryView v-else-if="showsStory" />
     <ReportSections v-else-if="showsReport" />
     <PlaygroundView v-else-if="isPlayground(place)" />
     <EmbedView v-else-if="place.kind === 'embed'" :address="place.address" />

@@ -148,12 +148,6 @@ async function reveal(): Promise<void> {
 [tabindex="-1"]:focus {
   outline: none;
 }
-.notice {
-  margin: 0 0 14px;
-  padding: 10px 16px;
-  border-radius: 10px;
-  background: var(--fill);
-}
 .failure {
   color: var(--trouble);
 }

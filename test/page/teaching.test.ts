@@ -31,6 +31,23 @@ describe('the teaching features', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
+  test.each(['#/lessons/elektion/2', '#/story/lessons/elektion/2', '#/puzzles/elektion'])(
+    'the mistyped address %s gets a notice above the list of lessons',
+    async (hash) => {
+      const { page } = await open(browser, { hash });
+      expect(await page.getByRole('alert').textContent()).toMatch(/has no (lesson|puzzle) called "elektion"/);
+    },
+  );
+
+  test("a lesson's text gives way when the reader changes its run, and returns with the next step", async () => {
+    const { page } = await open(browser, { hash: '#/lessons/election/1', reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: /^m3:/ }).click();
+    await page.getByRole('dialog', { name: 'change m3' }).getByRole('button').first().click();
+    await sees(page, 'You have changed the run');
+    await page.locator('nav a.main').click();
+    await page.getByText('You have changed the run').waitFor({ state: 'detached' });
+  });
+
   test('a run and a lesson can be presented as slides with PageDown and PageUp', async () => {
     const { page, troubles } = await open(browser, { viewport: { width: 1024, height: 768 }, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Full screen', exact: true }).click();

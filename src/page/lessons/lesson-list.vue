@@ -7,6 +7,8 @@ import { solved } from '../puzzles/solved.js';
 import { beginStory } from '../story/full-screen.js';
 import { CHAPTERS, LESSONS, matchesSearch } from './index.js';
 
+defineProps<{ notice?: string | undefined }>();
+
 const search = ref('');
 const firstStepOf = (name: string): Place => ({ kind: 'lesson', name, stop: 1 });
 
@@ -28,6 +30,7 @@ const chapters = computed(() =>
 
 <template>
   <article>
+    <p v-if="notice" class="notice" role="alert">{{ notice }}</p>
     <h1>How several computers agree, a minute at a time</h1>
     <p class="lead">
       etcd keeps several copies of its data and must keep them equal, whatever breaks. Its way to do that is called Raft.

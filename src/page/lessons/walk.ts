@@ -51,6 +51,9 @@ const chosen = shallowRef<{ readonly guess: Guess; readonly option: number }>();
 /** The run that each lesson explains. It stays the same whatever the reader tries. */
 const original = shallowRef<{ readonly lesson: Lesson; readonly run: PlayedRun }>();
 
+const CHANGED_TEXT =
+  "You have changed the run, so this step no longer explains it. Any other step returns to the lesson's run.";
+
 const DEFAULT_LEAD_US = 300_000;
 const ATTEMPT_LEAD_US = 1_000_000;
 
@@ -75,6 +78,11 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
   });
   const stepRun = computed(() => (step.value.kind === 'outcome' ? attemptRun.value : originalRun.value));
   const guess = computed(() => (step.value.kind === 'question' ? step.value.guess : undefined));
+  /** Whether the reader has made a change of their own, so that the run is not the one that the step explains. */
+  const isRunChanged = computed(() => {
+    if (originalRun.value === undefined || session.isRunning.value || isOriginal(lesson.value)) return false;
+    return step.value.kind !== 'outcome' || attemptRun.value === undefined;
+  });
   const hasBegun = shallowRef(false);
   const hrefOf = (place: Place): string => (asksForStory.value ? storyHashOf(place) : hashOf(place));
   const hrefOfStep = (stop: number, { name } = lesson.value): string => hrefOf({ kind: 'lesson', name, stop });
@@ -142,6 +150,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     text: computed(() => {
       const { kind, stop } = step.value;
       if (guess.value !== undefined) return guess.value.question;
+      if (isRunChanged.value) return CHANGED_TEXT;
       if (stepRun.value === undefined) return originalRun.value === undefined ? lesson.value.summary : '…';
       return (kind === 'outcome' ? lesson.value.attempt.outcome : stop.text)(stepRun.value);
     }),
