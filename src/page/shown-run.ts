@@ -5,7 +5,7 @@
 import { computed, ref, shallowRef, watch } from 'vue';
 import { keyMetricsOf } from '../explain/verdict/key-metrics.js';
 import { verdictOf } from '../explain/verdict/verdict.js';
-import { storyOf } from '../explain/why/story.js';
+import { type NarratedEvent, storyOf } from '../explain/why/story.js';
 import type { Recording } from '../run/recording/recording.js';
 import { runTimeText } from '../search/narrative.js';
 import { sentences } from '../words/list.js';
@@ -26,7 +26,12 @@ export function timeText(sec: number): string {
 }
 
 /** What happened, in plain words and in order. */
-export const runStory = computed(() => (recording.value === undefined ? [] : storyOf(recording.value)));
+export const runStory = computed((): readonly NarratedEvent[] => {
+  const run = session.run.value;
+  if (run === undefined) return [];
+  const mistakes = (run.mistakes ?? []).map((mistake) => ({ ...mistake, moment: undefined }));
+  return [...storyOf(run.recording), ...mistakes].sort((a, b) => a.atUs - b.atUs);
+});
 
 /** The verdict on the run by itself, whatever was asked. */
 export const plainVerdict = computed(() => {

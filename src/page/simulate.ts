@@ -22,7 +22,7 @@ import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
 import { startsControlPlane } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
-import { type Counterexample, mutantNamed } from '../search/counterexample.js';
+import { type Counterexample, mutantNamed, replaySchedule } from '../search/counterexample.js';
 import { runAtItsLevel } from '../search/levels.js';
 import { checkScenario } from '../search/members/scenario.js';
 import { PLAIN_SETTINGS } from '../search/members/schedule.js';
@@ -54,6 +54,8 @@ export type RunReply =
       readonly recording: Recording | undefined;
       /** Empty unless a recording was asked for. */
       readonly summary: RunSummary;
+      /** For a counterexample: the steps that break a rule of Raft, which the recording does not mark. */
+      readonly mistakes?: readonly { readonly atUs: number; readonly text: string }[];
     };
 
 /** Runs a scenario from its text. The results are the same in a browser as in Node. */
@@ -126,7 +128,9 @@ function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<Sce
 }
 
 /** What a run of `check` needs to happen again. */
-export type ReplayedSchedule = Pick<Counterexample, 'schedule' | 'mutant'> & Pick<CheckRunOptions, 'only'>;
+export type ReplayedSchedule = Pick<Counterexample, 'schedule' | 'mutant'> &
+  Partial<Pick<Counterexample, 'violation'>> &
+  Pick<CheckRunOptions, 'only'>;
 
 /** A request to replay a counterexample. */
 export interface ReplayJob {
@@ -149,5 +153,21 @@ export function replay({ counterexample, version }: ReplayJob): RunReply {
   const startUs = 0;
   const manifest = { version, scenario: null, seed: String(schedule.seed), replication: 0 };
   const result = { metrics: {}, members: [], series: [], timeline: [], manifest };
-  return { kind: 'ran', result, settings, events, summary: NO_SUMMARY, recording: recorder.finish({ startUs, endUs }) };
+  const recording = recorder.finish({ startUs, endUs });
+  return {
+    kind: 'ran',
+    result,
+    settings,
+    events,
+    summary: NO_SUMMARY,
+    recording,
+    mistakes: mistakesIn(counterexample),
+  };
+}
+
+function mistakesIn({ schedule, mutant, only, violation }: ReplayedSchedule) {
+  if (violation === undefined) return [];
+  const { trace } = replaySchedule(schedule, { mutant: mutantNamed(mutant), only });
+  const mistakes = trace.filter(({ brokenRule }) => brokenRule !== undefined);
+  return mistakes.map(({ atUs, member, text }) => ({ atUs, text: `${member} makes a mistake: it ${text}.` }));
 }
