@@ -129,6 +129,8 @@ function figureHtml(figure: Figure): string {
 
 /** A table with this many columns stands below its figure. On a phone, each of its rows becomes a block. */
 const WIDE_COLUMNS = 5;
+/** A longer cell is more than a number with its interval, and may take several lines. */
+const MAX_UNBROKEN_LENGTH = 30;
 
 function tableHtml({ head, rows }: SectionTable, canOpenRuns: boolean): string {
   const columns = head.map(styled);
@@ -138,7 +140,8 @@ function tableHtml({ head, rows }: SectionTable, canOpenRuns: boolean): string {
       run === undefined || !canOpenRuns ? escapeXml(text) : `<a href="#run=${run}">${escapeXml(text)}</a>`;
     const label = `data-label="${escapeXml(columns[i]?.text ?? '')}"`;
     if (i === 0) return `<th scope="row"${classes(look)} ${label}>${content}</th>`;
-    return `<td${classes(look, columns[i]?.look)} ${label}>${content}</td>`;
+    const wraps = text.length > MAX_UNBROKEN_LENGTH ? ' data-wraps' : '';
+    return `<td${classes(look, columns[i]?.look)} ${label}${wraps}>${content}</td>`;
   };
   const body = rows.map(({ cells }) =>
     cells.length === 1 && typeof cells[0] === 'string'

@@ -35,7 +35,8 @@ const KINDS: readonly MetricKind[] = [
     metric: 'no_writes',
     label: 'time without writes',
     help: 'The total time in which writes were stalled or failing, and none succeeded.',
-    matters: (value, _, hasFaults) => hasFaults || value > 0,
+    // A lower bound of 0 says nothing.
+    matters: (value, metrics, hasFaults) => value > 0 || (hasFaults && !metrics['no_writes']!.isLowerBound),
   },
   {
     metric: 'readyz',

@@ -32,7 +32,7 @@ export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly ha
       ...BANDS.map(({ of, fill, fillOpacity }) =>
         rect(of(run.recording), { x1: 'fromSec', x2: 'toSec', fill, fillOpacity }),
       ),
-      ...(hasScale ? verticalAxis(height) : []),
+      ...(hasScale ? verticalAxis(scene) : []),
       ...chart.marks(scene),
       hasTime ? axisX({ ...LABEL, ticks: Math.max(2, width / 110), tickFormat: timeText, label: null }) : null,
     ],
@@ -42,8 +42,10 @@ export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly ha
   return drawing;
 }
 
-function verticalAxis(height: number) {
-  const ticks = Math.max(1, Math.floor(height / 36));
+function verticalAxis({ height, limit }: Scene) {
+  // Asked for one tick, Plot may choose only 0.
+  const count = Math.floor(height / 36);
+  const ticks = count > 1 ? count : [0, limit];
   return [
     gridY({ ticks, stroke: 'var(--line)', strokeOpacity: 1 }),
     axisY({ ...LABEL, ticks, label: null, tickPadding: 7 }),

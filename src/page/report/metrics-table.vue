@@ -1,10 +1,10 @@
 <!-- In the report of a single run: the table of its most important metrics, which the report also has without scripts. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { metricRows } from '../../explain/report/run-section.js';
+import { metricsTable } from '../../explain/report/run-section.js';
 import { session } from '../session.js';
 
-const rows = computed(() => metricRows(session.run.value!.result));
+const table = computed(() => metricsTable(session.run.value!.result));
 </script>
 
 <template>
@@ -14,11 +14,11 @@ const rows = computed(() => metricRows(session.run.value!.result));
       <thead>
         <tr>
           <td></td>
-          <th v-for="head in ['value', 'mean', 'p99']" :key="head" scope="col">{{ head }}</th>
+          <th v-for="head in table.head.slice(1)" :key="head" scope="col">{{ head }}</th>
         </tr>
       </thead>
       <tbody>
-        <tr v-for="[label, ...values] in rows" :key="label">
+        <tr v-for="{ cells: [label, ...values] } in table.rows" :key="label">
           <th scope="row">{{ label }}</th>
           <td v-for="(value, i) in values" :key="i">{{ value }}</td>
         </tr>

@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { CONTENT_ID, type ReportContent } from '../../../src/explain/report/content.js';
 import { textOfRun } from '../../../src/explain/report/run-list.js';
+import { metricsTable } from '../../../src/explain/report/run-section.js';
 import { simulate } from '../../../src/page/simulate.js';
+import type { RunResult } from '../../../src/run/result.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 
 const SMALL = ['--set', 'workload.count=20'];
@@ -27,6 +29,11 @@ function metricsOf(content: ReportContent, place: number) {
 }
 
 describe('--report', () => {
+  test('leaves out the columns that no metric fills', () => {
+    const result = { metrics: { total: { value: 30, unit: 's' } } } as unknown as RunResult;
+    expect(metricsTable(result)).toMatchObject({ head: ['', 'value'], rows: [{ cells: { length: 2 } }] });
+  });
+
   test('writes a run report that reproduces the metrics and is readable without JavaScript', async () => {
     const file = join(emptyFolder(), 'run.html');
     const { stdout, stderr } = await invoke('run', 'hello', ...SMALL, '--format', 'json', '--report', file);

@@ -30,6 +30,16 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
+  test('label more than 0 on the axis of failed requests', async () => {
+    const text = `name: one-failure
+cluster: { leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 20/s, count: 200, timeout: 1s }
+faults: [{ at: 1s, action: pause, target: m3, for: 1400ms }]`;
+    const { page } = await open(browser, { hash: await linkTo(text) });
+    const plot = page.locator('.plot', { has: chart(page, 'Failed requests per second') });
+    await expect.poll(() => plot.locator('[aria-label="y-axis tick label"] text').count()).toBe(2);
+  });
+
   test('describe the request under the pointer, and seek to the time that is clicked', async () => {
     const { page, troubles } = await open(browser);
     const dots = chart(page, 'Request latency');

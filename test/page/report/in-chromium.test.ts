@@ -123,6 +123,16 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     const { page } = await open(browser, { file });
     expect(await page.locator('.failed-assertion').textContent()).toBe('Failed: operations > 20 (20 in the run)');
     await page.getByText('This is replication 3.').waitFor();
+
+    // A copy that is saved from the page has it too, with and without scripts.
+    await page.getByRole('button', { name: 'Share' }).click();
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Save as an interactive report' }).first().click();
+    const copy = join(emptyFolder(), 'copy.html');
+    await (await download).saveAs(copy);
+    expect(readFileSync(copy, 'utf8')).toContain('<li>Failed: operations &gt; 20 (20 in the run)</li>');
+    const reader = await open(browser, { file: copy });
+    expect(await reader.page.locator('.failed-assertion').textContent()).toMatch(/^Failed: operations > 20/);
   });
 
   test('shows the violation of a counterexample', async () => {
@@ -135,6 +145,36 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
       /^(Election Quorum|Leader Completeness) is violated/,
     );
     expect(troubles).toEqual([]);
+  });
+
+  test("lists a counterexample's mistake among the events of its playback", async () => {
+    const folder = emptyFolder();
+    const file = join(folder, 'bug.html');
+    await invoke('check', '--mutant', 'commits-older-terms', '--out', folder, '--report', file);
+    const { page } = await open(browser, { file });
+    await page.getByRole('button', { name: 'Show the violation' }).click();
+    const events = page.getByRole('list', { name: 'What happens' });
+    const earlier = events.getByRole('button').first();
+    while ((await events.getByText('makes a mistake: it commits').count()) === 0) {
+      const before = await events.textContent();
+      await earlier.click();
+      expect(await events.textContent()).not.toBe(before);
+    }
+  });
+
+  test('keeps a table with long cells inside its card', async () => {
+    const cells = [
+      '15 ms',
+      ...Array(2).fill('30.1 s; two groups: 5 of 8 runs at 40.4 to 40.7 s and 3 of 8 runs at 52.0 to 53.2 s'),
+    ];
+    const table = { head: ['delay', 'round robin', 'pick leader'], rows: [{ cells }] };
+    const content = { version: 'test', scenarios: [], runs: [], files: {}, plugIns: [], isOneRun: false };
+    const sections = [{ question: ['Which?'], answer: 'This.', reason: '', table, notes: [] }];
+    const file = join(emptyFolder(), 'wide.html');
+    writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'wide', sections, content }));
+    const { page } = await open(browser, { file, viewport: { width: 1024, height: 768 } });
+    const { x, width } = (await page.locator('#report td').last().boundingBox())!;
+    expect(x + width).toBeLessThan(1024);
   });
 
   test('shows the cause that the CLI found, and updates it when the balancer changes', async () => {
