@@ -92,8 +92,8 @@ const KINDS = {
   disk: {
     names: ['ssd', 'gp2'],
     option: undefined,
-    values: ['1GiB', '100GiB', '200GiB'],
-    mapOf: (size: unknown) => ({ volume: { type: 'gp2', size, credits: size && '0%' } }),
+    values: ['3ms', '5ms', '8ms'],
+    mapOf: (fsync: unknown) => ({ volume: { type: 'gp2' }, fsync }),
   },
 } as const;
 
