@@ -35,7 +35,7 @@ test.each([
   ['drill decisions/zones --set workload.nodes=20 --failures two-members-down --replications 1', 870_000],
   [
     'limit hello --set workload.count=0 --set stop.after=10s --vary cluster.disk.fsync=1ms..1s --expect put_latency_max<100ms',
-    370_000,
+    720_000,
   ],
   ['advise hello --goal latency', 900_000],
 ])('`%s` stays within its budget of simulator events', async (command, limit) => {

@@ -204,14 +204,14 @@ describe('the limit that limit names', () => {
     return { ...found, seeds: found.tried.find(({ value }: { value: number }) => value === found.passes).replications };
   };
 
-  test('passes 20 seeds if its metric varies, and then nearly all of 40 others', async () => {
+  test('passes 30 seeds if its metric varies, and then nearly all of 40 others', async () => {
     const { passes, seeds } = await search(
       '--vary',
       'election-timeout=1s..4s',
       '--expect',
       'drill.leader-dies.no_writes < 3s',
     );
-    expect(seeds).toBe(20);
+    expect(seeds).toBe(30);
     const fresh = [
       '--set',
       `election-timeout=${passes}ms`,
