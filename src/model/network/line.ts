@@ -59,7 +59,7 @@ export class Line {
   }
 
   /** The transmission time of a payload and its headers, µs. */
-  takesUs(payloadBytes: number): number {
+  private takesUs(payloadBytes: number): number {
     return ((payloadBytes + WIRE_OVERHEAD_BYTES * packetsOf(payloadBytes)) * 8) / this.bitsPerUs;
   }
 

@@ -177,14 +177,13 @@ export class Netem {
     return leavesUs;
   }
 
-  /**
-   * Model: on a link with jitter or reordering, packets do not queue for the wire, so that a late packet does not delay the others.
-   * The network interface's rate then does not limit throughput.
-   */
   private putOnWire(line: Line, nowUs: number, readyUs: number, bytes: number, flow: Flow | undefined): number {
-    if (this.reorders) return readyUs + line.takesUs(bytes);
+    // The line takes packets in the order of their departure. Jitter and reordering change that order, so such a packet takes its
+    // turn before its delay, and a late one does not hold up the others. A rate of netem restores the order.
+    if (this.reorders && !this.hasRate) return readyUs - nowUs + line.leaves(nowUs, bytes, 'behind');
     // Where netem delays packets, it has a single queue. The default discipline prefers connections that have nothing waiting.
-    const ahead = this.keepsOwners && (flow === undefined || flow.lastLeavesUs <= nowUs);
+    const skippedQueue = this.reorders && readyUs === nowUs;
+    const ahead = skippedQueue || (this.keepsOwners && (flow === undefined || flow.lastLeavesUs <= nowUs));
     const leavesUs = line.leaves(readyUs, bytes, ahead ? 'ahead' : 'behind');
     if (this.keepsOwners) flow?.add(leavesUs);
     return leavesUs;
