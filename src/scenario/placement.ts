@@ -1,17 +1,14 @@
+import type { ZoneContents } from '../model/workload/workload.js';
 import type { ResolvedScenario } from './config.js';
 
 type Placed = Pick<ResolvedScenario, 'cluster' | 'network'>;
 
 /** A failure domain: a machine or a zone, with all that runs there. */
-export interface Site {
+export interface Site extends ZoneContents {
   /** Undefined where the scenario names none. */
   readonly zone: string | undefined;
   /** In the order of the scenario. */
   readonly members: readonly string[];
-  /** The indexes of the API servers. A controller manager and a scheduler run beside each. */
-  readonly apiservers: readonly number[];
-  /** Node `n` of a Kubernetes cluster is here if `n % of` is one of `shares`. */
-  readonly nodes: { readonly shares: readonly number[]; readonly of: number };
 }
 
 const NO_NODES = { shares: [], of: 1 } as const;

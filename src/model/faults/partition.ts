@@ -65,8 +65,17 @@ export const partition = fault({
       return { member, effect: splitsPeers ? peersEffect : EFFECTS.clients, unreachable };
     });
   },
-  inject: (env, target, options) =>
-    blockAll(env.network, partitionCuts(env.side ?? [target.address.host], hostsOf(env), options)),
+  inject(env, target, options) {
+    const side = env.side ?? [target.address.host];
+    const unblock = blockAll(env.network, partitionCuts(side, hostsOf(env), options));
+    // `peers` and `clients` name etcd's ports, so only `all` concerns the rest of Kubernetes.
+    const how = { isZoneWide: options.zone === true, isOneWay: options.direction !== 'both' };
+    const reconnect = options.from === 'all' ? env.cutOff?.(side, how) : undefined;
+    return () => {
+      unblock();
+      reconnect?.();
+    };
+  },
 });
 
 interface Hosts {
@@ -81,9 +90,6 @@ function hostsOf({ members, clientHosts }: FaultEnv): Hosts {
 
 /**
  * The *cuts* of a partition: the directed pairs of hosts between which packets are dropped.
- *
- * Model: partitioning a zone cuts only etcd's traffic. Kubernetes nodes and controllers can still reach the API servers in every
- * zone.
  *
  * @param side the hosts that are partitioned from the others
  */

@@ -41,6 +41,8 @@ export interface MetricDeclaration extends MetricMeaning {
   readonly unfinished?: string;
   /** The work whose loss can improve the metric, as a request that fails early improves a latency. A pass then mentions that loss. */
   readonly improvedByLost?: readonly WorkKind[];
+  /** Whether it describes Kubernetes nodes or pods, and so depends on the kubelets' connections. */
+  readonly isOfNodes?: boolean;
   /** For a latency: the work that it times. An upper bound fails if too much of that work was lost. */
   readonly latencyOf?: WorkKind;
   /** The lost work that the metric counts. With an upper bound on it, users say how much of that loss they accept. */
@@ -60,6 +62,9 @@ export const RUN_METRICS = METRICS satisfies readonly WrittenMeaning[] as readon
 
 /** The metrics that say how long a finite task took: a control plane's start-up, a rollout, a benchmark. */
 export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];
+
+/** The metric of a run in which a partition should have separated kubelets from API servers, but was not simulated for them. */
+export const IGNORED_CUT = 'kubelet_cut_ignored';
 
 const declarationCache = new Map<string, MetricDeclaration | undefined>();
 

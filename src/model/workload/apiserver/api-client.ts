@@ -203,12 +203,16 @@ export class ApiClient {
     const { apiserver } = call;
     const connection = this.connectionTo(apiserver);
     if (connection?.tryTake(1) === false && !(yield* connection.await(1, call.callerTimeLeftUs))) return TIMED_OUT;
-    const answer = yield* wait<ApiCallResult | undefined>((done) =>
-      apiserver.accept(this.serveAttempt(call, handler), done),
-    );
-    const { caller, keptConnection } = this.parts;
+    const { caller, keptConnection, isCutOff } = this.parts;
+    let answer: ApiCallResult | undefined;
+    if (!isCutOff?.(apiserver))
+      answer = yield* wait<ApiCallResult | undefined>((done) =>
+        apiserver.accept(this.serveAttempt(call, handler), done),
+      );
+    // A partition that began during the call drops the response.
+    if (isCutOff?.(apiserver)) answer = undefined;
     if (answer !== undefined) keptConnection?.receivedFrame(apiserver);
-    else if (apiserver.isSilent) {
+    else if (apiserver.isSilent || isCutOff?.(apiserver)) {
       const silenceUs = isUser(caller) ? SILENCE_US.connecting : SILENCE_US.connected;
       const closed = keptConnection?.closed ?? apiserver.hungUp;
       yield* closed.waitAtMost(this.simulator, Math.min(silenceUs, call.callerTimeLeftUs));

@@ -11,6 +11,8 @@ export interface ApiRoute {
   readonly apiserver: () => Apiserver;
   /** Whether a load balancer has refused the connection that `apiserver` has just asked for; default: never. */
   readonly isRefused?: () => boolean;
+  /** Whether a partition lies between the client and this apiserver; default: never. */
+  readonly isCutOff?: (apiserver: Apiserver) => boolean;
 }
 
 interface ApiWatchParts extends ApiRoute {
@@ -94,7 +96,7 @@ export class ApiWatch {
     if (generation !== this.generation || !isOn()) return;
     const apiserver = this.parts.apiserver();
     const cache = this.cacheAt(apiserver);
-    const isConnected = apiserver.accepts && !this.parts.isRefused?.();
+    const isConnected = apiserver.accepts && !this.parts.isRefused?.() && !this.parts.isCutOff?.(apiserver);
     // The watch succeeds if the client lists first, or resumes from a revision that is not older than the cache's last list.
     if (isConnected && cache.isReady && (this.revision ?? cache.listedRevision) >= cache.listedRevision) {
       this.at = apiserver;

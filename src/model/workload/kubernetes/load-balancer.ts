@@ -10,6 +10,7 @@ import { type Process, type Simulator, sleep, spawn } from '../../../engine/inde
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { Signal } from '../signal.js';
 import type { ApiserverPool } from './apiserver-pool.js';
+import type { IsolatedZones } from './isolated-zones.js';
 import type { ApiserverRecord } from './records/apiserver-record.js';
 
 /** Consecutive failed checks that take an apiserver out (`fall`), and passed ones that restore it. Source: HAProxy's defaults. */
@@ -19,6 +20,7 @@ interface LoadBalancerParts {
   readonly simulator: Simulator;
   readonly pool: ApiserverPool;
   readonly record: ApiserverRecord;
+  readonly isolatedZones: IsolatedZones;
   /** From the end of one check of /readyz to the next, and also a check's timeout; undefined: there is no load balancer. */
   readonly checkIntervalUs: number | undefined;
 }
@@ -97,12 +99,12 @@ export class LoadBalancer {
 
   /** A check fails if it has no response after one interval. Source: HAProxy's manual (`inter`, without `timeout check`). */
   private *check(apiserver: Apiserver): Process<boolean> {
-    const { simulator, checkIntervalUs } = this.parts;
+    const { simulator, checkIntervalUs, isolatedZones } = this.parts;
     const ended = new Signal();
     let isReady = false;
     apiserver.accept(apiserver.health.readyz(), (reachesEtcd) => {
       isReady = reachesEtcd === true && apiserver.ready.fired;
-      if (!apiserver.isSilent) ended.fire();
+      if (!apiserver.isSilent && !isolatedZones.hidesApiserver(apiserver)) ended.fire();
     });
     return (yield* ended.waitAtMost(simulator, checkIntervalUs!)) && isReady;
   }

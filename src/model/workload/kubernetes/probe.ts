@@ -98,7 +98,10 @@ export class Probe {
       if (eventGap === undefined) continue;
       gaps.push(eventGap);
       pool.forEvery((each) =>
-        each.listen('configmaps', ({ kv }) => watch.at === each && kv.key.startsWith(PREFIX) && eventGap.note()),
+        each.listen(
+          'configmaps',
+          ({ kv }) => watch.at === each && !route.isCutOff?.(each) && kv.key.startsWith(PREFIX) && eventGap.note(),
+        ),
       );
     }
     env.atEnd(() => {

@@ -2,8 +2,8 @@
  * A kubelet's one HTTP/2 connection to an apiserver, which all of its calls and watches share.
  *
  * The kubelet keeps the connection for as long as the apiserver answers pings, even if every call fails because the apiserver has lost
- * etcd. It leaves an apiserver that shuts down, or that is *silent*: without power, and so unable to close the connection. If the load
- * balancer refuses a new connection, the call fails. The kubelet tries again with its next call, after that caller's usual back-off.
+ * etcd. It leaves an apiserver that shuts down, or that is *silent*: without power or behind a partition, and so unable to close the
+ * connection. If the load balancer refuses a new connection, the call fails. The kubelet tries again with its next call, after that caller's usual back-off.
  *
  * Source: cmd/kubelet/app/server.go (buildKubeletClientConfig), apimachinery/pkg/util/net/http.go (configureHTTP2).
  *
@@ -18,6 +18,8 @@ import { Signal } from '../../signal.js';
 interface ConnectionOwner {
   /** Chooses the apiserver for a new connection, given the previous one. @returns undefined if the connection is refused */
   chooseApiserver(last: Apiserver): Apiserver | undefined;
+  /** Whether a partition lies between the kubelet and this apiserver. */
+  readonly isCutOff: (apiserver: Apiserver) => boolean;
   /** The kubelet has closed its connection, and with it its watches. */
   reconnected(): void;
 }
@@ -37,7 +39,9 @@ export class KubeletConnection implements KeptConnection {
 
   /** The apiserver for the next call. One that shuts down sends GOAWAY, which moves new calls but leaves open watches where they are. */
   forNextCall(): Apiserver {
-    if (this.isRefused || (!this.apiserver.accepts && !this.apiserver.isSilent)) this.connect();
+    const { apiserver } = this;
+    if (this.isRefused || (!apiserver.accepts && !apiserver.isSilent && !this.owner.isCutOff(apiserver)))
+      this.connect();
     return this.apiserver;
   }
 
@@ -46,9 +50,17 @@ export class KubeletConnection implements KeptConnection {
     if (from === this.apiserver) this.lastFrameUs = Math.max(this.lastFrameUs, atUs);
   }
 
-  /** The apiserver has just lost power. client-go sends a ping 30 s after the last frame, and gives up 15 s later. */
+  /** The apiserver has just become silent. client-go sends a ping 30 s after the last frame, and gives up 15 s later. */
   fellSilent(): void {
     this.closeAfter(Math.max(this.lastFrameUs + SILENCE_US.connected - this.apiserver.nowUs, 0));
+  }
+
+  /** The partition has ended before the kubelet gave the connection up. Calls that hang on it fail, and are repeated. */
+  recovered(): void {
+    const { closed } = this;
+    this.closed = undefined;
+    this.lastFrameUs = this.apiserver.nowUs;
+    closed?.fire();
   }
 
   /** Closes the connection, which fails the calls that hang on it, and opens another. */
@@ -64,7 +76,8 @@ export class KubeletConnection implements KeptConnection {
     this.isRefused = chosen === undefined;
     this.apiserver = chosen ?? this.apiserver;
     this.lastFrameUs = this.apiserver.nowUs;
-    if (chosen?.isSilent) this.closeAfter(SILENCE_US.connecting);
+    if (chosen !== undefined && (chosen.isSilent || this.owner.isCutOff(chosen)))
+      this.closeAfter(SILENCE_US.connecting);
     closed?.fire();
   }
 

@@ -13,6 +13,7 @@ import type { Release } from '../../apiserver/release.js';
 import type { PowerLoss, WorkloadEnv } from '../../workload.js';
 import type { ApiserverPool } from '../apiserver-pool.js';
 import { EventRecorder } from '../event-recorder.js';
+import type { IsolatedZones } from '../isolated-zones.js';
 import type { LoadBalancer } from '../load-balancer.js';
 import { type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
 import type { Records } from '../records/cluster-metrics.js';
@@ -39,6 +40,8 @@ interface KubeletParts {
   readonly records: Records;
   /** Chooses the apiserver for a kubelet's new connection, given its previous apiserver; undefined: it is refused. */
   readonly connect: (last: Apiserver) => Apiserver | undefined;
+  /** Whether a partition lies between a node and an apiserver. */
+  readonly isCutOff: (node: number, apiserver: Apiserver) => boolean;
   readonly release: Release;
   /** Draws the phases of the timers of all kubelets. */
   readonly phases: Stream;
@@ -99,6 +102,7 @@ class Kubelet {
       resource: 'pods',
       apiserver: this.apiserver,
       isRefused: this.isRefused,
+      isCutOff: this.isCutOff,
       record: parts.records.apiservers.clientWatch,
       isOn: this.isOn,
       opened: (apiserver) => this.catchUp(apiserver),
@@ -119,6 +123,8 @@ class Kubelet {
     this.reportedUs = lastCheckUs - phases.below(KUBELET.statusReportUs);
     const renewedUs = simulator.nowUs + untilRenewalUs - KUBELET.leaseIntervalUs;
     this.connection.receivedFrame(this.connection.apiserver, renewedUs);
+    // A node may join while a zone is isolated.
+    if (this.isCutOff(this.connection.apiserver)) this.noticePartitions();
     return renewedUs;
   }
 
@@ -239,6 +245,8 @@ class Kubelet {
 
   private readonly isRefused = (): boolean => this.connection.isRefused;
 
+  readonly isCutOff = (apiserver: Apiserver): boolean => this.parts.isCutOff(this.number, apiserver);
+
   chooseApiserver(last: Apiserver): Apiserver | undefined {
     return this.parts.connect(last);
   }
@@ -254,6 +262,19 @@ class Kubelet {
       this.parts.simulator.schedule(SILENCE_US.connected, () => this.isAt(apiserver) && this.watch.open(), undefined);
   }
 
+  /** A partition has begun or ended somewhere. */
+  noticePartitions(): void {
+    const { connection, watch } = this;
+    if (watch.at !== undefined && this.isCutOff(watch.at)) watch.stop();
+    if (this.isCutOff(connection.apiserver)) {
+      if (connection.closed?.fired !== false && !connection.isRefused) connection.fellSilent();
+      return;
+    }
+    if (connection.apiserver.isSilent) return;
+    connection.recovered();
+    if (watch.at === undefined) watch.open();
+  }
+
   /** After the watch has reopened, applies the pod changes that the kubelet missed. */
   private catchUp(apiserver: Apiserver): void {
     if (this.isNew) return;
@@ -266,8 +287,8 @@ class Kubelet {
 
   private newClient(caller: 'heartbeat' | 'kubelet'): ApiClient {
     const { simulator, records, release } = this.parts;
-    const { isOn, apiserver, isRefused, connection: keptConnection } = this;
-    const parts = { simulator, caller, record: records.api, isOn, apiserver, isRefused, keptConnection };
+    const { isOn, apiserver, isRefused, isCutOff, connection: keptConnection } = this;
+    const parts = { simulator, caller, record: records.api, isOn, apiserver, isRefused, isCutOff, keptConnection };
     return new ApiClient(caller === 'kubelet' ? { ...parts, limit: release.kubeletLimit } : parts);
   }
 
@@ -301,6 +322,7 @@ interface NodesParts {
   readonly env: WorkloadEnv;
   readonly pool: ApiserverPool;
   readonly balancer: LoadBalancer;
+  readonly isolatedZones: IsolatedZones;
   readonly records: Records;
   readonly count: number;
   /** Time that the container runtime needs for a pod, µs. */
@@ -311,7 +333,7 @@ interface NodesParts {
 export class Nodes {
   private readonly kubelets: readonly Kubelet[];
 
-  constructor({ env, pool, balancer, records, count, runtimeUs }: NodesParts) {
+  constructor({ env, pool, balancer, isolatedZones, records, count, runtimeUs }: NodesParts) {
     const { simulator } = env;
     const phases = simulator.streams.stream('workload/kubernetes/kubelets');
     const next = balancer.rotation();
@@ -319,9 +341,15 @@ export class Nodes {
       if (!balancer.exists) return pool.apiservers[index];
       return balancer.refusesConnections() ? undefined : next();
     };
-    const parts = { simulator, pool, records, connect, release: pool.apiservers[0]!.release, phases, runtimeUs };
+    const isCutOff = (node: number, apiserver: Apiserver): boolean =>
+      isolatedZones.separates(node, apiserver, balancer.exists);
+    const { release } = pool.apiservers[0]!;
+    const parts = { simulator, pool, records, connect, isCutOff, release, phases, runtimeUs };
     this.kubelets = Array.from({ length: count }, (_, node) => new Kubelet(node, parts));
     pool.forEvery((apiserver) => this.watch(apiserver));
+    isolatedZones.onChange(() => {
+      for (const kubelet of this.kubelets) kubelet.noticePartitions();
+    });
   }
 
   /** @returns for each node, when it would have renewed its lease last if it had always run, µs */
