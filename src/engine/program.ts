@@ -73,6 +73,11 @@ export class Program {
     else this.run(0, handler, payload);
   }
 
+  /** Waives the remaining CPU time of the waiting work that has this handler. The handler still runs, in its turn. */
+  abandon(handler: Handler<never>): void {
+    for (const task of this.queue.waitingTasks()) if (task.handler === handler) task.leftUs = 0;
+  }
+
   pause(): void {
     if (this.alive) this.queue.state = 'paused';
   }

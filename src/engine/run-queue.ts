@@ -97,13 +97,17 @@ export class RunQueue {
     return this.waiting > 0 && this.state === 'running';
   }
 
+  *waitingTasks(): Iterable<Task> {
+    yield* this.next;
+    for (const tasks of [this.interrupted, this.line, this.preempted]) {
+      for (let i = 0; i < tasks.length; i++) yield tasks.at(i);
+    }
+  }
+
   /** CPU time that the work in the queue needs, without what is running, µs. */
   get waitingUs(): number {
     let us = 0;
-    for (const { leftUs } of this.next) us += leftUs;
-    for (const tasks of [this.interrupted, this.line, this.preempted]) {
-      for (let i = 0; i < tasks.length; i++) us += tasks.at(i).leftUs;
-    }
+    for (const { leftUs } of this.waitingTasks()) us += leftUs;
     return us;
   }
 

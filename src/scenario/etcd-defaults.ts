@@ -27,6 +27,7 @@ const COSTS_IN_3_6: CpuCosts = {
   // These costs arise in the kernel and in Go's runtime and libraries, so they do not depend on etcd's release.
   handshakeUs: CPU_COSTS.handshakeUs,
   tlsCallUs: CPU_COSTS.tlsCallUs,
+  tlsMessageUs: CPU_COSTS.tlsMessageUs,
   tlsByteUs: CPU_COSTS.tlsByteUs,
   wakeUs: CPU_COSTS.wakeUs,
   wakeAfterUs: CPU_COSTS.wakeAfterUs,

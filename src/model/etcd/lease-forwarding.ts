@@ -33,8 +33,9 @@ export class LeaseForwarding {
   forward(leaseId: number, done: (ttlSec: number | undefined) => void): () => void {
     let used: RenewalEnd | undefined;
     let isOver = false;
+    const { program, config } = this.link.parts;
     const finish = (ttlSec?: number): void => {
-      if (!isOver) this.link.parts.program.run(0, done, ttlSec);
+      if (!isOver) program.run(config.cpu.forwardRenewalUs, done, ttlSec);
       isOver = true;
     };
     const post = (end: RenewalEnd): void => {
@@ -58,7 +59,7 @@ export class LeaseForwarding {
 
   /** Serves a connection that the peer has opened, and closes it when it has been idle for the read timeout. */
   accept(end: RenewalEnd, receive: (frame: PeerFrame) => void): void {
-    const { simulator, program } = this.link.parts;
+    const { simulator, program, config } = this.link.parts;
     let timer = NO_TIMER;
     const close = (): void => program.run(0, () => end.close(), undefined);
     const answer = (ttlSec: number): void => {
@@ -68,7 +69,7 @@ export class LeaseForwarding {
     };
     end.onMessage = (leaseId) => {
       simulator.cancel(timer);
-      program.run(0, receive, { kind: 'renew', leaseId, answer });
+      program.run(config.cpu.serveRenewalUs, receive, { kind: 'renew', leaseId, answer });
     };
   }
 }

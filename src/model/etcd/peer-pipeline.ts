@@ -1,5 +1,6 @@
 import { Fifo } from '../../engine/index.js';
 import type { ConnectionEnd } from '../network/types.js';
+import { sendingCostUs } from './message-costs.js';
 import { dialPeer, frameBytes, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.js';
 
 /** The HTTP response to a POST: the peer has accepted the message. */
@@ -49,7 +50,7 @@ export class Pipeline {
   private begin(frame: PeerFrame): void {
     const { program, config } = this.link.parts;
     this.inFlight.add(frame);
-    program.run(config.cpu.loopUs + config.cpu.sendUs, this.connect, frame);
+    program.run(config.cpu.loopUs + sendingCostUs(frame, config.cpu), this.connect, frame);
   }
 
   private readonly connect = (frame: PeerFrame): void => {

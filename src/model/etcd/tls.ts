@@ -12,13 +12,15 @@ export interface TlsCosts {
   readonly handshakeUs: number;
   /** Per call. */
   readonly callUs: number;
+  /** Per watch response or renewal on a stream. Each is flushed by itself. */
+  readonly messageUs: number;
   /** Per wake-up of the connection's writer. Responses that are written together share this cost. */
   readonly wakeUs: number;
   /** Each byte that is sent. */
   readonly byteUs: number;
 }
 
-const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, wakeUs: 0, byteUs: 0 };
+const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, messageUs: 0, wakeUs: 0, byteUs: 0 };
 
 /**
  * With TLS, clients talk to the HTTP server of Go's library, which hands each call over to gRPC and back. Headers, data and
@@ -29,9 +31,9 @@ const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, wakeUs: 0, byteUs: 0 };
  */
 export function tlsCosts({ tls, cpu }: MemberConfig, peer: 'clients' | 'members'): TlsCosts {
   if (tls === undefined || tls[peer] === 0) return NONE;
-  const { handshakeUs, tlsCallUs, tlsByteUs, loopUs } = cpu;
+  const { handshakeUs, tlsCallUs, tlsMessageUs, tlsByteUs, loopUs } = cpu;
   if (peer === 'members') return { ...NONE, handshakeUs };
-  return { handshakeUs, callUs: tlsCallUs, wakeUs: 2 * loopUs, byteUs: tlsByteUs };
+  return { handshakeUs, callUs: tlsCallUs, messageUs: tlsMessageUs, wakeUs: 2 * loopUs, byteUs: tlsByteUs };
 }
 
 /** Whether the member rejects new TLS connections, because a fault has set its clock so that certificates seem invalid. */

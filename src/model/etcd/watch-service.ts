@@ -5,8 +5,10 @@
 
 import type { Stream } from '../../engine/index.js';
 import type { ResponseHeader, WatchRequest, WatchResponse } from '../api/index.js';
+import type { Backend } from './backend.js';
 import type { ProcessContext } from './context.js';
 import { type MvccStore, WatchHub } from './storage/index.js';
+import { NEGLIGIBLE_US } from './wal.js';
 
 /** How often etcd looks for watchers that start in the past. Source: storage/mvcc (watchResyncPeriod). */
 const SYNC_US = 100_000;
@@ -16,6 +18,7 @@ const MIN_PROGRESS_INTERVAL_US = 100_000;
 export interface WatchServiceParts
   extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'decisions'> {
   readonly store: MvccStore;
+  readonly backend: Pick<Backend, 'hold' | 'release'>;
   /** Sends to a stream: `GrpcServer`. */
   readonly server: { push(streamId: number, message: WatchResponse): void };
   readonly header: (revision?: number) => ResponseHeader;
@@ -40,6 +43,7 @@ export class WatchService {
   /** Unsynced watchers are served at whole multiples of `SYNC_US` after this time. */
   private readonly startedUs: number;
   private isSyncScheduled = false;
+  private isReadingHistory = false;
   private readonly onSyncTimer = (): void => this.syncTimer();
   private readonly onSync = (): void => this.sync();
   private readonly onProgressTimer = (streamId: number): void => this.parts.program.run(0, this.onProgress, streamId);
@@ -90,8 +94,32 @@ export class WatchService {
     this.syncSoon();
   }
 
-  /** Repeats at once while the number of unsynced watchers falls. Other work gets its turn in between. */
+  /**
+   * Reads the history once for all unsynced watchers, whatever keys they watch. Source: etcd, mvcc/watchable_store.go (syncWatchers).
+   *
+   * Model: while a member reads its history for watches that start in the past, it serves neither writes nor reads. Real etcd still
+   * serves reads that do not have to wait for a write.
+   */
   private sync(): void {
+    if (this.isReadingHistory) return;
+    const { store, config, backend, program } = this.parts;
+    const { writes, bytes } = store.historySince(this.hub.oldestMissedRevision);
+    const costUs = config.cpu.historyUs * writes + config.cpu.historyByteUs * bytes;
+    if (costUs < NEGLIGIBLE_US) {
+      this.serveUnsynced();
+      return;
+    }
+    const afterReading = (): void => {
+      this.isReadingHistory = false;
+      this.serveUnsynced();
+      backend.release();
+    };
+    this.isReadingHistory = true;
+    backend.hold(() => program.run(costUs, afterReading, undefined));
+  }
+
+  /** Syncs again at once while the number of unsynced watchers falls. Other work gets its turn in between. */
+  private serveUnsynced(): void {
     const before = this.hub.unsyncedCount;
     const left = this.hub.sync();
     if (left > 0 && left < before) this.parts.program.run(0, this.onSync, undefined);

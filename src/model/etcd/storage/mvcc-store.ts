@@ -191,6 +191,16 @@ export class MvccStore implements Reader {
     return events;
   }
 
+  /** How many writes the history has from a revision on, and the total size of their keys and values. */
+  historySince(revision: number): { readonly writes: number; readonly bytes: number } {
+    let [writes, bytes] = [0, 0];
+    this.history.log.scan(revision, this.revision, ({ key, value }) => {
+      writes++;
+      bytes += key.length + value.sizeBytes;
+    });
+    return { writes, bytes };
+  }
+
   /** Whether a key was written or deleted at `revision`. @param revision >= compactRevision */
   changedAt(key: string, revision: number): boolean {
     if (revision > this.revision) return false;

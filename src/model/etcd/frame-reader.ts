@@ -1,0 +1,59 @@
+/*
+ * Spends the CPU time for the frames that arrive on one client connection, and hands them on in their order.
+ *
+ * Go queues the goroutines of a connection's calls on the core that has read them. A core without work of its own polls the network
+ * before it steals from that queue. So while only one connection is busy, Raft's messages do not wait behind a
+ * burst of its calls, and the calls share Raft's rounds in small batches. Source: runtime/proc.go (findRunnable).
+ *
+ * Model: the calls of a member's only busy connection are decoded on all cores but one. With several busy connections, Raft's
+ * messages wait behind all calls that have arrived, so batches can be larger and cheaper than in reality.
+ */
+
+import { Fifo, type Program } from '../../engine/index.js';
+import type { ClientFrame } from '../api/index.js';
+
+/** Shared by the readers of one member: how many of them have frames. */
+export interface BusyReaders {
+  busy: number;
+}
+
+export class FrameReader {
+  private readonly program: Program;
+  private readonly readers: BusyReaders;
+  private readonly handle: (frame: ClientFrame) => void;
+  /** Cores may finish out of order, so each takes the oldest frame when it is done. */
+  private readonly frames = new Fifo<ClientFrame>();
+  /** The CPU time of the last few `frames`, whose work is not in the program's queue yet. */
+  private readonly deferredCostsUs = new Fifo<number>();
+
+  constructor(program: Program, readers: BusyReaders, handle: (frame: ClientFrame) => void) {
+    this.program = program;
+    this.readers = readers;
+    this.handle = handle;
+  }
+
+  get isIdle(): boolean {
+    return this.frames.length === 0;
+  }
+
+  push(frame: ClientFrame, costUs: number): void {
+    if (this.isIdle) this.readers.busy++;
+    this.frames.push(frame);
+    this.deferredCostsUs.push(costUs);
+    this.queueWork();
+  }
+
+  private queueWork(): void {
+    const { program, frames, deferredCostsUs } = this;
+    const limit = this.readers.busy === 1 && program.cores > 1 ? program.cores - 1 : Number.POSITIVE_INFINITY;
+    while (deferredCostsUs.length > 0 && frames.length - deferredCostsUs.length < limit)
+      program.run(deferredCostsUs.shift()!, this.onDecoded, undefined);
+  }
+
+  private readonly onDecoded = (): void => {
+    const frame = this.frames.shift()!;
+    if (this.isIdle) this.readers.busy--;
+    this.handle(frame);
+    this.queueWork();
+  };
+}
