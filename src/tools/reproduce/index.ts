@@ -2,6 +2,7 @@ import type { AnySuite } from './suite.js';
 import { apiserverInit } from './suites/apiserver-init.js';
 import { availsim } from './suites/availsim.js';
 import { clientv3 } from './suites/clientv3.js';
+import { costs } from './suites/costs.js';
 import { crossover } from './suites/crossover.js';
 import { disks } from './suites/disks.js';
 import { failures } from './suites/failures.js';
@@ -53,6 +54,7 @@ export const suites: readonly AnySuite[] = [
   twins,
   throughput,
   crossover,
+  costs,
   overload,
   loadedEpisodes,
   operations,
