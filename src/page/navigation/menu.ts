@@ -17,6 +17,7 @@ export interface MenuEntry {
 
 const balancer = (value: string): readonly Edit[] => [{ path: 'client.balancer', value }];
 const ROUND_ROBIN = balancer('round-robin');
+const HEAVY_LOAD: Edit = { path: 'workload.load', value: 6 };
 
 export const MENU: readonly { readonly heading: string; readonly entries: readonly MenuEntry[] }[] = [
   {
@@ -113,6 +114,12 @@ export const MENU: readonly { readonly heading: string; readonly entries: readon
         question: 'Does the balancer matter if there is only one endpoint to choose from?',
         edits: balancer('pick-leader'),
         beside: ROUND_ROBIN,
+      },
+      {
+        name: 'balancers-busy-leader',
+        question: 'Does pick leader still pay off beside large lists and many watchers?',
+        edits: [...balancer('pick-leader'), HEAVY_LOAD],
+        beside: [...ROUND_ROBIN, HEAVY_LOAD],
       },
       {
         name: 'balancers-hedging',

@@ -1,0 +1,42 @@
+# Where does pick leader stop paying off? It saves a round trip per write, but one member then serves every list and every watcher.
+#
+#   etcdsim sweep balancers-busy-leader --heat-map --out busy-leader
+#
+# At load 1, the clients receive 90 MB per second: 50 MB of lists, and 40 MB of watch events.
+name: balancers-busy-leader
+description: >
+  At what load of lists and watch events does round robin write faster than pick leader? Expect pick leader to win by two one-way
+  delays for two writes in three while the leader has CPU time to spare, and to lose at every delay once its two cores are full.
+
+seed: 1
+
+cluster:
+  members: 3
+  leader: m1
+  disk: ssd
+  cpu: { cores: 2 }
+
+network:
+  members:
+    egress: { delay: 5ms } # set by the axis below
+
+client:
+  balancer: round-robin # set by the axis below
+
+workload:
+  kind: mixed
+  load: 1 # multiplies the rates; set by the axis below
+  streams:
+    writes: { operation: put, prefix: /pods/, keys: 500, value-size: 10kB, rate: 20/s }
+    lists: { operation: list, prefix: /pods/, keys: 500, value-size: 10kB, rate: 10/s, connections: 30 }
+    watchers: { operation: watch, prefix: /pods/, callers: 100, connections: 100, previous-values: true }
+
+stop:
+  after: 5s
+
+sweep:
+  axes:
+    network.members.egress.delay: [0ms, 1ms, 5ms, 15ms]
+    workload.load: [1, 2, 3, 4, 6]
+    client.balancer: [round-robin, pick-leader]
+  replications: 5
