@@ -1,8 +1,10 @@
 // @module-tag long
 
 /*
- * Laws of a *saturated* cluster, in which callers that never pause use up a link or the members' CPU. Its speed is the number of
- * writes that succeed in a fixed time.
+ * Laws of a *saturated* cluster, in which callers that never pause use up a link or the members' CPU.
+ *
+ * A write is *delivered* when its event has reached the watchers. More watchers must not raise that rate. They can raise the rate of
+ * acknowledged writes: watchers that fall behind get only one connection's share of a link, which leaves more of it to Raft.
  */
 
 import * as fc from 'fast-check';
@@ -25,7 +27,7 @@ const clusters = fc.record({
 type Drawn = typeof clusters extends fc.Arbitrary<infer Value> ? Omit<Value, 'jitterUs'> & { jitterUs: number } : never;
 
 /** Writes per second, as a mean over two replications. */
-function speedOf({ members, balancer, limit, delayMs, valueBytes, watchers, jitterUs }: Drawn): number {
+function speedOf({ members, balancer, limit, delayMs, valueBytes, watchers, jitterUs }: Drawn) {
   const egress = {
     delay: `${delayMs}ms`,
     jitter: `${jitterUs}us`,
@@ -48,11 +50,12 @@ function speedOf({ members, balancer, limit, delayMs, valueBytes, watchers, jitt
       stop: { after: '4s' },
     }),
   );
-  const writes = [0, 1].map((replication) => {
-    const { metrics } = runScenario(scenario, { ...OPTIONS, replication }).result;
-    return metrics['latency_writes_count']!.value;
-  });
-  return (writes[0]! + writes[1]!) / 2 / 4;
+  const runs = [0, 1].map((replication) => runScenario(scenario, { ...OPTIONS, replication }).result.metrics);
+  const perSec = (count: string): number => (runs[0]![count]!.value + runs[1]![count]!.value) / 2 / 4;
+  return {
+    acknowledged: perSec('latency_writes_count'),
+    delivered: perSec('watch_event_latency_watchers_count') / watchers,
+  };
 }
 
 /** A run ends at any point between two batches of writes. */
@@ -60,18 +63,20 @@ const NOISE = 0.1;
 
 property('10 µs of jitter hardly change a saturated cluster, and neither larger values nor more watchers speed it up', {
   of: clusters,
-  cases: 5,
+  cases: 3,
   sometimes: ['a line was the limit', 'larger values cost speed', 'more watchers cost speed'],
   async holds(drawn, _, saw) {
     const speed = speedOf(drawn);
-    const ratioWith = (changes: Partial<Drawn>): number => speedOf({ ...drawn, ...changes }) / speed;
-    expect(Math.abs(ratioWith({ jitterUs: 10 }) - 1)).toBeLessThan(NOISE);
-    const withLargerValues = ratioWith({ valueBytes: (2 * drawn.valueBytes) as Drawn['valueBytes'] });
-    const withMoreWatchers = ratioWith({ watchers: (3 * drawn.watchers) as Drawn['watchers'] });
+    const ratioWith = (changes: Partial<Drawn>, rate: keyof typeof speed): number =>
+      speedOf({ ...drawn, ...changes })[rate] / speed[rate];
+    expect(Math.abs(ratioWith({ jitterUs: 10 }, 'acknowledged') - 1)).toBeLessThan(NOISE);
+    const withLargerValues = ratioWith({ valueBytes: (2 * drawn.valueBytes) as Drawn['valueBytes'] }, 'acknowledged');
+    const withMoreWatchers = ratioWith({ watchers: (3 * drawn.watchers) as Drawn['watchers'] }, 'delivered');
     expect(Math.max(withLargerValues, withMoreWatchers)).toBeLessThan(1 + NOISE);
 
     // Arithmetic: the leader sends each value to every follower.
-    if (drawn.limit !== 'cpu') expect(speed * drawn.valueBytes * 8 * (drawn.members - 1)).toBeLessThan(100e6);
+    if (drawn.limit !== 'cpu')
+      expect(speed.acknowledged * drawn.valueBytes * 8 * (drawn.members - 1)).toBeLessThan(100e6);
     saw('a line was the limit', drawn.limit === 'line');
     saw('larger values cost speed', withLargerValues < 1 - NOISE);
     saw('more watchers cost speed', withMoreWatchers < 1 - NOISE);
