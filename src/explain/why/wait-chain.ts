@@ -7,7 +7,7 @@
  */
 
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
-import { lastIndexUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
 import { type ChangeSeries, type Recording, ROLES } from '../../run/recording/recording.js';
 
 export type WaitName =
@@ -69,8 +69,6 @@ export interface Wait extends Awaited, Period {
 /** The obstacles that may overlap a period, the most important first. */
 type Obstacles = (period: Period) => readonly Wait[];
 
-const VOTE_REQUESTS: readonly string[] = ['MsgPreVote', 'MsgVote', 'MsgTimeoutNow'];
-
 /** Collects waits so that each begins where the one before ended. */
 export class WaitChain {
   readonly waits: Wait[] = [];
@@ -127,15 +125,18 @@ export class WaitChain {
    */
   via(message: number, holder: number): void {
     const { columns, types } = this.recording.messages;
-    const { queuedUs, sentUs, writtenUs, arrivedUs, processedUs, cause, from, to, type } = columns;
+    const { queuedUs, sentUs, writtenUs, arrivedUs, processedUs, cause, from, to, type, term } = columns;
     const path = [message];
     while (processedUs[cause[path.at(-1)!]!]! > this.nowUs) path.push(cause[path.at(-1)!]!);
     path.reverse();
 
-    const isElection = VOTE_REQUESTS.includes(types[type[path[0]!]!]!);
+    // If the path begins in a later term, the request first had to wait for an election.
+    const isElection = term[path[0]!]! > valueAt(this.recording.states[holder]!.term, this.nowUs);
     const startUs = queuedUs[path[0]!]!;
     if (startUs > this.nowUs) {
-      const awaited: Awaited = isElection ? { name: 'election', member: holder } : this.resending(path, startUs);
+      const awaited: Awaited = isElection
+        ? { name: 'election', member: holder }
+        : this.resending(path, Math.min(startUs, this.endUs));
       this.until(startUs, awaited, this.stopped(holder), this.leaderless(holder));
     }
 

@@ -118,17 +118,18 @@ class AttemptFollower {
     if (committedUs[leader]! > chain.nowUs)
       this.followCommit({ holder, leader, entry, committedUs: committedUs[leader]! });
 
-    // A follower learns of the commit from a message.
+    // A follower learns of the commit from a message. If the attempt ended before that, it waited for the first such message.
     const knownUs = committedUs[member]!;
-    if (knownUs > chain.nowUs) {
-      const isNotice = (row: number): boolean =>
-        to[row] === member &&
-        processedUs[row] === knownUs &&
-        (commit[row]! >= entry || type[row] === this.typeOf('MsgSnap'));
-      const notice = lastMessage(recording, { fromUs: 0, toUs: knownUs }, isNotice);
+    const isNotice = (row: number): boolean =>
+      to[row] === member && (commit[row]! >= entry || type[row] === this.typeOf('MsgSnap'));
+    if (leader !== member && !(knownUs <= chain.nowUs)) {
+      const notice =
+        knownUs <= chain.endUs
+          ? lastMessage(recording, { fromUs: 0, toUs: knownUs }, (row) => isNotice(row) && processedUs[row] === knownUs)
+          : firstMessage(recording, { fromUs: committedUs[leader]!, toUs: recording.endUs }, isNotice);
       if (notice !== undefined) chain.via(notice, member);
-      else this.followCommit({ holder: member, leader: member, entry, committedUs: knownUs });
-    } else if (Number.isNaN(knownUs)) {
+      else if (knownUs <= chain.endUs)
+        this.followCommit({ holder: member, leader: member, entry, committedUs: knownUs });
       const awaited =
         leader === -1
           ? ({ name: 'held', member } as const)
@@ -167,6 +168,10 @@ class AttemptFollower {
 
     // A new leader commits older entries only together with one of its own term.
     const [leadership] = stepsOf(states[leader]!.role, { fromUs: committedUs, toUs: committedUs + 1 });
+    if (leadership!.fromUs >= chain.endUs) {
+      this.waitInVain(holder, 'MsgAppResp');
+      return;
+    }
     if (leadership!.fromUs > chain.nowUs) {
       const vote = processedAt(leadership!.fromUs, 'MsgVoteResp', () => true);
       if (vote !== undefined) chain.via(vote, holder);
@@ -291,9 +296,11 @@ class AttemptFollower {
     toUs: number,
   ): readonly { readonly peer: number; readonly response: number | undefined }[] {
     const { recording } = this;
-    const { from, to, type, queuedUs, processedUs, cause, reject, term } = recording.messages.columns;
+    const { from, to, type, queuedUs, processedUs, cause, reject, term, index } = recording.messages.columns;
     const period = { fromUs: this.chain.nowUs, toUs };
     const isNew = (row: number): boolean => from[row] === leader && queuedUs[row]! >= period.fromUs;
+    // An acknowledgement counts only if it goes beyond the entries that the leader had stored before.
+    const minIndex = name === 'MsgAppResp' ? valueAt(recording.states[leader]!.stored, period.fromUs) + 1 : 0;
     return votersAt(recording, period.fromUs)
       .map((voter) => recording.members.indexOf(voter))
       .filter((peer) => firstMessage(recording, period, (row) => isNew(row) && to[row] === peer) !== undefined)
@@ -302,6 +309,7 @@ class AttemptFollower {
           type[row] === this.typeOf(name) &&
           from[row] === peer &&
           reject[row] === 0 &&
+          index[row]! >= minIndex &&
           isNew(cause[row]!) &&
           term[row] === term[cause[row]!] &&
           processedUs[row]! <= toUs;

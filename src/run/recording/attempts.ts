@@ -62,7 +62,10 @@ export class AttemptRecorder {
     stage: AttemptColumn,
     { member, atUs }: { readonly member: number; readonly atUs: number },
   ): number | undefined {
-    const row = this.openAt(request, member).findLast((each) => Number.isNaN(this.columns[stage][each]!));
+    // An attempt that the member has ended with an error skips its remaining stages there.
+    const awaits = (row: number): boolean =>
+      Number.isNaN(this.columns[stage][row]!) && (stage === 'failedUs' || Number.isNaN(this.columns.executedUs[row]!));
+    const row = this.openAt(request, member).findLast(awaits);
     if (row !== undefined) this.columns[stage][row] = atUs;
     return row;
   }

@@ -93,6 +93,16 @@ test("a write through a healthy new leader waits for the election, and then for 
   expect(story.reason).toMatch(/^It waited \S+ m?s for m2's disk/);
 });
 
+test('a request that fails early is not explained by what happened after its end', () => {
+  const { recording } = recorded(WRITES, {
+    'cluster.members': '5',
+    'client.balancer': '{ name: fixed, to: m2 }',
+    'client.request-timeout': '500ms',
+    faults: `[{ at: 2s, action: slow-disk, target: m1, extra: 3s, for: 1s }, { at: 2.6s, action: crash, target: m2, for: 5s }]`,
+  });
+  expect(storyAt(recording, 'm2', 2).reason).toMatch(/^It waited \S+ ms for m1's disk\./);
+});
+
 const HEDGED = {
   ...READS,
   'client.balancer': 'round-robin',
