@@ -219,7 +219,9 @@ export class WaitChain {
       (row) => isLost(this.recording, row) && isLikeOne(row),
     );
     if (lost !== undefined) this.messages.push(lost);
-    const row = lost ?? path.at(-1)!;
+    // A read index is late because its round had to begin again, not because of the link on which it travels.
+    const isReadIndex = this.recording.messages.types[type[path.at(-1)!]!] === 'MsgReadIndexResp';
+    const row = lost ?? path.at(isReadIndex ? 0 : -1)!;
     return { name: 'resend', member: from[row]!, peers: [to[row]!], message: lost };
   }
 }
