@@ -44,6 +44,11 @@ function runWithEvents(text: string, ids: readonly number[]) {
   return { metrics: result.metrics, requests };
 }
 
+test.each(['backup', 'learner'])('the question %s does not warn about its own settings', (name) => {
+  const run = recorded(ALL.find((each) => each.name === name)!.scenario);
+  expect(verdictOf(run).reason).not.toMatch(/Warning|Projected/);
+});
+
 describe.each(ALL)('the question $name', ({ scenario, pinned }) => {
   test('gets an answer, the figures of `run`, and true stages for its notable requests', () => {
     const run = recorded(scenario);

@@ -18,6 +18,11 @@ export interface MenuEntry {
 const balancer = (value: string): readonly Edit[] => [{ path: 'client.balancer', value }];
 const ROUND_ROBIN = balancer('round-robin');
 const HEAVY_LOAD: Edit = { path: 'workload.load', value: 6 };
+/** Lets the reads find their keys, and keeps the history from filling the quota. */
+const STEADY_DATABASE: readonly Edit[] = [
+  { path: 'workload.existing-keys', value: true },
+  { path: 'workload.compaction-interval', value: '5m' },
+];
 
 export const MENU: readonly { readonly heading: string; readonly entries: readonly MenuEntry[] }[] = [
   {
@@ -62,8 +67,12 @@ export const MENU: readonly { readonly heading: string; readonly entries: readon
         name: 'kubernetes-defragment',
         question: 'What happens to a cluster of 500 nodes when its etcd leader is defragmented?',
       },
-      { name: 'backup', question: 'What does it cost to save a snapshot of a 2 GB database?' },
-      { name: 'learner', question: 'What happens when a member joins a cluster with a 1 GB database?' },
+      { name: 'backup', question: 'What does it cost to save a snapshot of a 2 GB database?', edits: STEADY_DATABASE },
+      {
+        name: 'learner',
+        question: 'What happens when a member joins a cluster with a 1 GB database?',
+        edits: STEADY_DATABASE,
+      },
       { name: 'migration', question: 'What do users see when etcd moves to a region 35 ms RTT away?' },
     ],
   },
