@@ -68,9 +68,7 @@ export interface Tally {
   readonly known: Record<string, KnownBehaviour>;
   /** The runs that passed, but recovered only after the first limit of liveness. Absent if there were none. */
   slowRecoveries?: SlowRecoveries;
-  /** Runs of the core that do not count, because the *variant* (a user's change to the protocol) needed a clock. */
-  abandonedRuns: number;
-  /** The variant's hooks that were called in runs that count. */
+  /** The hooks of the *variant* (a user's change to the protocol) that were called. */
   readonly calledDecisions: Set<DecisionName>;
 }
 
@@ -150,7 +148,7 @@ export class Search {
 
   private add(tally: Tally): void {
     this.runningCount--;
-    this.runsDone += tally.coverage.core.runs + tally.coverage.members.runs + tally.abandonedRuns;
+    this.runsDone += tally.coverage.core.runs + tally.coverage.members.runs;
     this.hasFound ||= tally.found !== undefined;
     this.waiting.set(tally.batch, tally);
     while (this.waiting.has(this.addedCount)) {
@@ -195,15 +193,11 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
     const plan = example === undefined ? drawPlan(draws, level, options) : varyPlan(draws, example, options);
     const encounters = new EncounterLog(example === undefined ? 0 : example.moment.atMs + 1);
     const result = await runOnce(options, (runOptions) => runPlan(plan, { ...runOptions, encounters }));
-    const { violation, known, slowWait, needsClock, calledDecisions, coverage, events } = result;
+    const { violation, known, slowWait, calledDecisions, coverage, events } = result;
 
-    if (needsClock) {
-      tally.abandonedRuns++;
-    } else {
-      addRun(tally.coverage[level], coverage, events);
-      counter.add(plan, encounters.encounters);
-      for (const name of calledDecisions ?? []) tally.calledDecisions.add(name);
-    }
+    addRun(tally.coverage[level], coverage, events);
+    counter.add(plan, encounters.encounters);
+    for (const name of calledDecisions ?? []) tally.calledDecisions.add(name);
     if (known !== undefined) addKnown(tally, { ...known, run, runs: 1 });
     if (slowWait !== undefined)
       tally.slowRecoveries = addSlowRecoveries(tally.slowRecoveries, oneSlowRecovery(slowWait, run));
@@ -215,16 +209,15 @@ export async function runBatch(batch: PlannedBatch, options: ExploreOptions): Pr
 
 export function emptyTally(batch: number): Tally {
   const coverage = { core: noCoverage(), members: noCoverage() };
-  return { batch, coverage, situations: {}, found: undefined, known: {}, abandonedRuns: 0, calledDecisions: new Set() };
+  return { batch, coverage, situations: {}, found: undefined, known: {}, calledDecisions: new Set() };
 }
 
 function addTally(sum: Tally, tally: Tally): void {
-  const { coverage, found, known, slowRecoveries, abandonedRuns, calledDecisions } = tally;
+  const { coverage, found, known, slowRecoveries, calledDecisions } = tally;
   for (const level of LEVELS) addCoverage(sum.coverage[level], coverage[level]);
   sum.found = found;
   for (const behaviour of Object.values(known)) addKnown(sum, behaviour);
   if (slowRecoveries !== undefined) sum.slowRecoveries = addSlowRecoveries(sum.slowRecoveries, slowRecoveries);
-  sum.abandonedRuns += abandonedRuns;
   for (const name of calledDecisions) sum.calledDecisions.add(name);
 }
 

@@ -13,19 +13,18 @@ import {
   stableLeaderProperties,
 } from '../checking/properties.js';
 import type { PlugInDescription } from '../host/plug-ins/index.js';
-import { countedInDigits } from '../words/number.js';
 import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';
 import { MAX_DELAY_WITH_LARGE_VALUES_MS } from './members/grammar.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 
-/** Why a search cannot run on the Raft core, which is Raft without clocks, clients or a store; undefined if it can. */
+/** Why a search cannot run on the Raft core, which is Raft without clients, a store or clocks that agree; undefined if it can. */
 export function whyNotCore(
   { settings, actions }: ScheduleConstraints,
   plugIns: readonly PlugInDescription[],
 ): string | undefined {
   const decisions = plugIns.flatMap((each) => each.decisions ?? []);
-  if (settings?.leaseReads || decisions.includes('holdsLease')) return 'lease-based reads need a clock';
+  if (settings?.leaseReads || decisions.includes('holdsLease')) return 'lease-based reads need clocks that agree';
   if (decisions.includes('readsLocally')) return 'local reads need a key-value store';
   if (actions !== undefined) return 'it cannot be restricted to the chosen kinds of faults';
   return undefined;
@@ -33,7 +32,7 @@ export function whyNotCore(
 
 /** What a search has left out, and why. */
 export function omissions(
-  { levels, abandonedRuns, calledDecisions, found }: Exploration,
+  { levels, calledDecisions, found }: Exploration,
   constraints: ScheduleConstraints,
   plugIns: readonly PlugInDescription[],
 ): string[] {
@@ -50,9 +49,6 @@ export function omissions(
     levels.members.runs > 0 && (constraints.settings?.delayMs ?? 0) > MAX_DELAY_WITH_LARGE_VALUES_MS;
   return [
     ...(reason === undefined ? [] : [`the Raft core, since ${reason}`]),
-    ...(abandonedRuns === 0
-      ? []
-      : [`${countedInDigits(abandonedRuns, 'run')} of the Raft core, in which the variant needed a clock`]),
     ...(lacksLargeValues ? [`large values, since the one-way delay is over ${MAX_DELAY_WITH_LARGE_VALUES_MS} ms`] : []),
     ...invariants,
     ...uncalled.map((name) => `the variant's decision ${name}, since no completed run called it`),

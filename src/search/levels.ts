@@ -15,6 +15,10 @@ export function isCore(schedule: AnySchedule): schedule is CoreSchedule {
   return 'level' in schedule;
 }
 
+export function levelOf(schedule: AnySchedule): CheckLevel {
+  return isCore(schedule) ? 'core' : 'members';
+}
+
 export function runAtItsLevel(schedule: AnySchedule, options: CheckRunOptions = {}): CheckedRun {
   return isCore(schedule) ? runCoreSchedule(schedule, options) : runSchedule(schedule, options);
 }

@@ -8,16 +8,20 @@
  * 1. The recorded steps show no violation, with the recorded seed or with further seeds.
  * 2. If the user's own code runs in the cluster, two *short searches* find none either. The *narrow* one keeps the schedule's settings
  *    and kinds of faults, where the bug is most likely to return. The *wide* one keeps only what the user had fixed, since shrinking has
- *    chosen the smallest cluster, and a fix may cover no other.
+ *    chosen the smallest cluster, and a fix may cover no other. It runs at both levels, since what is left of a bug may be
+ *    easier to find at the other level.
  * 3. If the code with the bug is still at hand, the recorded steps still fail on that code.
  *
  * All three count runs instead of seconds, so the verdict is the same on every machine and with any number of threads.
  */
 
+import type { CheckLevel } from '../checking/index.js';
+import type { PlugInDescription } from '../host/plug-ins/index.js';
 import { balancers } from '../model/client/balancers/index.js';
 import type { Budget } from './batches.js';
 import { type Counterexample, type ReplayedRun, replaySchedule } from './counterexample.js';
-import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from './levels.js';
+import { whyNotCore } from './left-out.js';
+import { type AnySchedule, isCore, LEVEL_NAMES, LEVELS, runAtItsLevel } from './levels.js';
 import { type RunSetup, runOnce } from './run-once.js';
 import type { SearchPlan, SearchResult, Shrunk } from './search.js';
 import { whyUnjudged } from './unjudged.js';
@@ -25,7 +29,7 @@ import { whyUnjudged } from './unjudged.js';
 /** How many seeds a replay tries: the recorded one, and those that follow it. */
 export const REPLAYED_SEEDS = 101;
 
-/** The sizes of the short searches, which run only at the level of the counterexample. Together they take about 20 CPU seconds. */
+/** The sizes of the short searches. The narrow one runs only at the level of the counterexample. */
 const SHORT_SEARCH_RUNS: Readonly<Record<SearchWidth, Budget>> = {
   narrow: { core: 1500, members: 200 },
   wide: { core: 8000, members: 400 },
@@ -45,7 +49,7 @@ export async function replayUntilViolated(
   setup: RunSetup,
 ): Promise<SeededRun> {
   const first = await runOnce(setup, (options) => replaySchedule(schedule, options, property));
-  if (first.violation !== undefined || first.needsClock) return first;
+  if (first.violation !== undefined) return first;
 
   let { unjudged } = first;
   for (let i = 1; i < REPLAYED_SEEDS; i++) {
@@ -54,7 +58,7 @@ export async function replayUntilViolated(
     const run = await runOnce(setup, (options) => runAtItsLevel(reseeded, options));
     if (run.violation !== undefined)
       return { ...(await runOnce(setup, (options) => replaySchedule(reseeded, options))), otherSeed: reseeded.seed };
-    if (!run.needsClock && whyUnjudged(property, reseeded, run) === undefined) unjudged = undefined;
+    if (whyUnjudged(property, reseeded, run) === undefined) unjudged = undefined;
   }
   return { ...first, unjudged };
 }
@@ -64,6 +68,8 @@ export type ShortSearch = Pick<SearchPlan, 'seed' | 'budget' | 'constraints' | '
 
 /** The runs that `judgeFix` asks for. The command line makes them in worker threads, and the library in the calling thread. */
 export interface FixRunner {
+  /** The plug-ins of the corrected code. */
+  readonly described: readonly PlugInDescription[];
   /** Searches the corrected code, and shrinks a schedule that fails. */
   search(plan: ShortSearch): Promise<SearchResult>;
   /** Replays the counterexample on the code with the bug. Resolves to undefined if that code is not at hand. */
@@ -78,6 +84,8 @@ export interface FixReport {
   readonly searchRuns: number;
   /** How many of those runs drew anew what you had not fixed. It is 0 if the counterexample does not say what that was. */
   readonly wideSearchRuns: number;
+  /** How many of the `wideSearchRuns` were runs of the Raft core. */
+  readonly wideCoreRuns: number;
   /** Whether the recorded steps were seen to fail on the code with the bug. False if that code was not at hand. */
   readonly isBugReproduced: boolean;
 }
@@ -100,18 +108,19 @@ export async function judgeFix(
   replayed: ReplayedRun,
   runner: FixRunner,
 ): Promise<FixVerdict> {
-  const runs = { narrow: 0, wide: 0 };
+  const runs = { searchRuns: 0, wideSearchRuns: 0, wideCoreRuns: 0 };
   let hasSearchJudged = false;
-  for (const [width, plan] of shortSearchesOf(schedule, fixed)) {
+  for (const [width, plan] of shortSearchesOf(schedule, fixed, runner.described)) {
     const { shrunk, levels } = await runner.search(plan);
     if (shrunk !== undefined) {
       // The new counterexample is to be tested like this one.
       const { fixed: _ofShortSearch, ...found } = shrunk.counterexample;
       return { kind: 'failed', width, shrunk: { ...shrunk, counterexample: { ...found, ...(fixed && { fixed }) } } };
     }
-    const coverage = levels[isCore(schedule) ? 'core' : 'members'];
-    runs[width] = coverage.runs;
-    hasSearchJudged ||= Boolean(coverage.occasions[property]);
+    const count = levels.core.runs + levels.members.runs;
+    runs.searchRuns += count;
+    if (width === 'wide') Object.assign(runs, { wideSearchRuns: count, wideCoreRuns: levels.core.runs });
+    hasSearchJudged ||= LEVELS.some((level) => levels[level].occasions[property]);
   }
 
   // A true fix may keep the recorded steps from ever reaching the property. It is then enough that the search has reached it.
@@ -123,13 +132,7 @@ export async function judgeFix(
     const reason = `even with the bug, the recorded steps violate nothing with any of ${REPLAYED_SEEDS} seeds`;
     return { kind: 'inconclusive', reason };
   }
-  const report = {
-    seeds: REPLAYED_SEEDS,
-    searchRuns: runs.narrow + runs.wide,
-    wideSearchRuns: runs.wide,
-    isBugReproduced: withBug !== undefined,
-  };
-  return { kind: 'passed', report };
+  return { kind: 'passed', report: { seeds: REPLAYED_SEEDS, ...runs, isBugReproduced: withBug !== undefined } };
 }
 
 /** Whether a user's plug-in takes part in the run, so that an edit of it can shift the timing under every seed. */
@@ -138,42 +141,50 @@ function runsOwnCode(schedule: AnySchedule): boolean {
   return !isCore(schedule) && !balancers.some(({ name }) => name === schedule.settings.balancer);
 }
 
-function shortSearchesOf(schedule: AnySchedule, fixed: Counterexample['fixed']): Map<SearchWidth, ShortSearch> {
+function shortSearchesOf(
+  schedule: AnySchedule,
+  fixed: Counterexample['fixed'],
+  plugIns: readonly PlugInDescription[],
+): Map<SearchWidth, ShortSearch> {
   const searches = new Map<SearchWidth, ShortSearch>();
   if (!runsOwnCode(schedule)) return searches;
   searches.set('narrow', narrowSearchOf(schedule));
-  if (fixed !== undefined) searches.set('wide', wideSearchOf(schedule, fixed));
+  if (fixed !== undefined) searches.set('wide', wideSearchOf(schedule, fixed, plugIns));
   return searches;
 }
 
 /** The Raft core cannot be restricted to kinds of faults, so its search shares only the settings. */
 function narrowSearchOf(schedule: AnySchedule): ShortSearch {
-  const search = { seed: String(schedule.seed), budget: budgetFor(schedule, 'narrow') };
+  const budget = { ...SHORT_SEARCH_RUNS.narrow, [isCore(schedule) ? 'members' : 'core']: 0 };
+  const search = { seed: String(schedule.seed), budget };
   if (isCore(schedule)) return { ...search, constraints: {}, coreSettings: schedule.settings };
   const { settings, steps, failIfSlow } = schedule;
   const actions = [...new Set(steps.flatMap((step) => (step.kind === 'fault' ? step.action : [])))];
   return { ...search, constraints: { settings, hasAllSettings: true, actions, failIfSlow } };
 }
 
-function wideSearchOf(schedule: AnySchedule, { settings, faults }: NonNullable<Counterexample['fixed']>): ShortSearch {
+function wideSearchOf(
+  schedule: AnySchedule,
+  { settings, faults }: NonNullable<Counterexample['fixed']>,
+  plugIns: readonly PlugInDescription[],
+): ShortSearch {
   const { variant } = schedule.settings;
   const constraints = {
     settings: { ...settings, ...(variant && { variant }) },
     ...(faults && { actions: faults }),
     failIfSlow: isCore(schedule) ? undefined : schedule.failIfSlow,
   };
-  return { seed: `${schedule.seed}/wide`, budget: budgetFor(schedule, 'wide'), constraints };
-}
-
-function budgetFor(schedule: AnySchedule, width: SearchWidth): Budget {
-  return { ...SHORT_SEARCH_RUNS[width], [isCore(schedule) ? 'members' : 'core']: 0 };
+  // Without a variant, the user's code is a balancer, which takes no part in the Raft core.
+  const hasCore = variant !== undefined && whyNotCore(constraints, plugIns) === undefined;
+  const budget = { ...SHORT_SEARCH_RUNS.wide, ...(!hasCore && { core: 0 }) };
+  return { seed: `${schedule.seed}/wide`, budget, constraints };
 }
 
 /** Such as `random runs of the Raft core with the recorded settings`. */
-export function shortSearchText(schedule: AnySchedule, width: SearchWidth): string {
-  const runs = `random runs of ${isCore(schedule) ? `the ${LEVEL_NAMES.core}` : LEVEL_NAMES.members}`;
+export function shortSearchText(level: CheckLevel, width: SearchWidth): string {
+  const runs = `random runs of ${level === 'core' ? `the ${LEVEL_NAMES.core}` : LEVEL_NAMES.members}`;
   if (width === 'wide') return `${runs}, drawn as in the search that found the bug`;
-  return `${runs} with the recorded settings${isCore(schedule) ? '' : ' and kinds of faults'}`;
+  return `${runs} with the recorded settings${level === 'core' ? '' : ' and kinds of faults'}`;
 }
 
 /** What a pass says if its counterexample allowed no wide search. */

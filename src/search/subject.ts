@@ -81,8 +81,6 @@ export interface CheckedRun {
   readonly waits?: readonly TimedWait[];
   /** If the run has passed with a slow recovery (slow-recovery.ts): the longest wait that was too long. */
   readonly slowWait?: TimedWait | undefined;
-  /** Whether the run was abandoned, because its variant needs a clock and its level has none. */
-  readonly needsClock?: boolean;
   /** The decisions of the variant that the run has called. */
   readonly calledDecisions?: ReadonlySet<DecisionName> | undefined;
   readonly coverage: CoverageMeter;

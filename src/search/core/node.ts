@@ -7,7 +7,7 @@
  * MsgStorageAppend and MsgStorageApply is a task of its own, and carries the responses to deliver when it is done.
  *
  * A *precaution* is a workaround for a known bug in etcd-io/raft (precautions.ts). `decisions` are the hooks through which a
- * built-in bug or a *variant*, a user's plug-in, changes etcd's behaviour. There is no clock: times in ms count the steps of
+ * built-in bug or a *variant*, a user's plug-in, changes etcd's behaviour. Times in ms count the steps of
  * the run.
  */
 
@@ -44,8 +44,8 @@ import { type CoreObserver, CoreReporter } from './reporter.js';
 import type { CoreSettings } from './schedule.js';
 import { raftConfigOf } from './settings.js';
 
-/** The nominal length of a tick. It is needed because variants give election timeouts as a duration. */
-const TICK_US = 100_000;
+/** The nominal length of a tick. It is needed because variants read clocks, and give election timeouts as a duration. */
+export const TICK_US = 100_000;
 
 /** What a node needs of its cluster. */
 export interface NodeEnv extends CoreObserver {
@@ -62,7 +62,7 @@ export interface NodeEnv extends CoreObserver {
   changeStored(node: CoreNode, commit: number, uncommitted: readonly number[]): void;
   /** Called for each Ready, so that an endless series can be stopped. */
   countReady(): void;
-  /** A variant has looked at a clock, which the core does not have. */
+  /** A variant has read a clock. */
   timeRead(): void;
 }
 
@@ -81,6 +81,8 @@ export class CoreNode {
   /** With asynchronous writes: whether the disk's responses to this member wait, while those to its peers go out. */
   areAcksStalled = false;
   appliedIndex = 0;
+  /** The time since the process started, as a variant reads it. The cluster advances it. */
+  clockUs = 0;
   /** When this member proposed its latest applied write, and when it began its latest confirmed read. */
   lastWriteMs = 0;
   lastReadMs = 0;
@@ -156,6 +158,7 @@ export class CoreNode {
     const { rules, decisions = etcdDecisions } = env.overrides?.() ?? {};
     const snapshot = storage.snapshot();
     this.restore(snapshot);
+    this.clockUs = 0;
     const config = defaultRaftConfig(id, storage, {
       ...raftConfigOf({ stepDownOnRemoval: decisions.heedsRemoval(), ...env.settings }),
       applied: snapshot.index,
@@ -249,7 +252,7 @@ export class CoreNode {
       config: { name: this.name, raft: { heartbeatIntervalUs: TICK_US, electionTimeoutUs, electionTimer: 'ticks' } },
       addresses: env.names.map((name, i) => ({ id: (i + 1) as MemberId, name })),
       streams: env.streams,
-      clockUs: () => 0,
+      clockUs: () => this.clockUs,
       timeRead: () => env.timeRead(),
     };
   }

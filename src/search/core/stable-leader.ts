@@ -6,7 +6,7 @@
  * This is the end of a run in which `etcdsim check` tests Raft alone, after the cluster has recovered (healing.ts). Each property has
  * one small, scripted *disturbance*, and the outcome that it must have. demands.ts decides which properties apply.
  *
- * There is no clock. In a *round*, every member ticks once, and then all messages are delivered. Members that were removed do not tick.
+ * In a *round*, every member ticks once, and then all messages are delivered. Members that were removed do not tick.
  */
 
 import { countOccasions } from '../../checking/occasions.js';

@@ -168,8 +168,7 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   if (!isObject(schedule?.settings)) throw wrongFirstArgument('checkSchedule', 'schedule', schedule);
   warnOfUnknownOptions('checkSchedule', subject, SUBJECT_OPTIONS);
   const { schedule: prepared, plugIns, waived } = prepare('checkSchedule', schedule, subject);
-  const { violation, needsClock, slowWait } = runAtItsLevel(prepared, { plugIns, waived });
-  if (needsClock) throw coreCannotRun('it needs a clock');
+  const { violation, slowWait } = runAtItsLevel(prepared, { plugIns, waived });
   if (violation === undefined) {
     if (slowWait !== undefined) warnOnce(`${slowRunText(slowWait)}; ${SLOW_HINT}`);
     return;
@@ -199,19 +198,18 @@ export async function checkFixed(stored: Counterexample, options: FixOptions = {
   const { violation: recordedViolation, schedule: recordedSchedule } = recorded;
   const recordedOptions = recordedSchedule.settings.variant?.options ?? {};
   const setUp = (subject: SafetySubject) => {
-    const { schedule, plugIns, waived } = prepare('checkFixed', recordedSchedule, subject);
+    const { schedule, plugIns, described, waived } = prepare('checkFixed', recordedSchedule, subject);
     const withPlugIns: WithPlugIns = async (run) => run(plugIns);
-    return { counterexample: { ...recorded, schedule }, setup: { withPlugIns, waived, version: version() } };
+    return { counterexample: { ...recorded, schedule }, described, setup: { withPlugIns, waived, version: version() } };
   };
   const cannotTell = (reason: string): TypeError =>
     new TypeError(`checkFixed cannot tell whether the bug is fixed: ${reason}`);
 
   // Run the recorded steps.
-  const { counterexample, setup } = setUp({ variantOptions: recordedOptions, ...options });
+  const { counterexample, described, setup } = setUp({ variantOptions: recordedOptions, ...options });
   if (setup.waived.includes(recordedViolation.property)) throw cannotTell(`${recordedViolation.property} is waived`);
   const run = await replayUntilViolated(counterexample, setup);
-  const { violation, needsClock, slowWait, otherSeed = recordedSchedule.seed } = run;
-  if (needsClock) throw coreCannotRun('it needs a clock');
+  const { violation, slowWait, otherSeed = recordedSchedule.seed } = run;
   if (violation !== undefined) {
     const schedule = { ...counterexample.schedule, seed: otherSeed };
     throw new CounterexampleError(
@@ -221,6 +219,7 @@ export async function checkFixed(stored: Counterexample, options: FixOptions = {
 
   // Make the other tests.
   const verdict = await judgeFix(counterexample, run, {
+    described,
     async search(plan) {
       const search = { ...plan, ...setup, runs: plan.budget.members, coreRuns: plan.budget.core };
       const explored = await explore(search);
@@ -277,7 +276,7 @@ function prepare(functionName: 'checkSchedule' | 'checkFixed', schedule: AnySche
     );
   }
   const reason = isCore(schedule) && whyNotCore({}, described);
-  if (reason) throw coreCannotRun(reason);
+  if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
 
   const { variant: recorded, ...settings } = schedule.settings;
   if (recorded !== undefined && subject.variant === undefined)
@@ -292,11 +291,7 @@ function prepare(functionName: 'checkSchedule' | 'checkFixed', schedule: AnySche
     ...(failIfSlow !== undefined && { failIfSlow }),
     settings: { ...settings, ...variantSetting },
   } as AnySchedule;
-  return { schedule: prepared, plugIns, waived };
-}
-
-function coreCannotRun(reason: string): TypeError {
-  return new TypeError(`the Raft core cannot run this variant, since ${reason}`);
+  return { schedule: prepared, plugIns, described, waived };
 }
 
 /** @throws TypeError if `waive` is not a list of built-in properties */

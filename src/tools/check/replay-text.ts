@@ -3,6 +3,7 @@
 import { isAboutLiveness, RECOVERS_IN_TIME } from '../../checking/properties.js';
 import { version } from '../../cli/package-info.js';
 import { type Counterexample, counterexampleLines } from '../../search/counterexample.js';
+import { LEVELS, levelOf } from '../../search/levels.js';
 import { type FixReport, NO_WIDE_SEARCH, REPLAYED_SEEDS, shortSearchText } from '../../search/regression.js';
 import { shellWord } from '../../words/shell.js';
 import type { ConfirmedRun } from './confirm.js';
@@ -72,10 +73,13 @@ export function passLines(
     ];
   }
   const lines = [`passed: the recorded steps with ${report.seeds} seeds`];
-  const { searchRuns, wideSearchRuns } = report;
+  const { searchRuns, wideSearchRuns, wideCoreRuns } = report;
   if (searchRuns > 0) {
-    lines.push(`passed: ${searchRuns - wideSearchRuns} ${shortSearchText(schedule, 'narrow')}`);
-    lines.push(wideSearchRuns > 0 ? `passed: ${wideSearchRuns} ${shortSearchText(schedule, 'wide')}` : NO_WIDE_SEARCH);
+    lines.push(`passed: ${searchRuns - wideSearchRuns} ${shortSearchText(levelOf(schedule), 'narrow')}`);
+    const wideRuns = { core: wideCoreRuns, members: wideSearchRuns - wideCoreRuns };
+    for (const level of LEVELS)
+      if (wideRuns[level] > 0) lines.push(`passed: ${wideRuns[level]} ${shortSearchText(level, 'wide')}`);
+    if (wideSearchRuns === 0) lines.push(NO_WIDE_SEARCH);
   }
   const bug = mutant === undefined ? `the recorded variant ${variant?.file}` : `the mutant ${mutant}`;
   const unchecked = 'not checked: whether those steps still fail with the bug, since its code is not at hand';
