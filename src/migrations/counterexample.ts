@@ -21,14 +21,14 @@ const RENAMED_EVENTS: Readonly<Record<string, string>> = {
 /** Converts a counterexample of an earlier format to `currentFormat`. Anything unexpected is left for the validation that follows. */
 export function upgradeCounterexample(stored: unknown, currentFormat: string): unknown {
   const { format, schedule } = Object(stored);
-  const number = /^etcdsim-counterexample-([1-9])$/.exec(format)?.[1];
+  const number = /^etcdsim-counterexample-([1-9]|10)$/.exec(format)?.[1];
   if (number === undefined) return stored;
   if (!Array.isArray(schedule?.steps)) return { ...Object(stored), format: currentFormat };
 
   const { edition = 1, ...upgraded } = schedule;
   if (number === '1') upgraded.steps = upgraded.steps.map(currentStep);
   // `edition` numbered the rules of the check. Under the first, up to etcdsim 1.3, complete members had no precaution against torn writes.
-  if (number !== '9' && edition === 1 && !('level' in upgraded)) upgraded.without = ['store-commit-first'];
+  if (Number(number) < 9 && edition === 1 && !('level' in upgraded)) upgraded.without = ['store-commit-first'];
   return { ...Object(stored), format: currentFormat, schedule: upgraded };
 }
 

@@ -8,8 +8,8 @@
 
 import { isAboutLiveness } from '../checking/properties.js';
 import { featureNeededBy } from './core/features.js';
-import { runAndListHealing, withoutHealing } from './core/healing-steps.js';
-import type { CoreStep } from './core/schedule.js';
+import { runAndListHealing } from './core/healing-steps.js';
+import { type CoreStep, withoutHealing } from './core/schedule.js';
 import type { ExploreOptions, FailedSchedule } from './explore.js';
 import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';

@@ -17,13 +17,13 @@ export interface DeliveryOptions {
 
 export class HealedNetwork {
   private readonly cluster: CoreCluster;
-  private readonly down: CoreNode | undefined;
+  private readonly downIds: readonly number[];
   private nextToDeliver: number;
 
-  /** @param down the member that receives nothing */
-  constructor(cluster: CoreCluster, down: CoreNode | undefined) {
+  /** @param down the members that receive nothing */
+  constructor(cluster: CoreCluster, down: readonly CoreNode[]) {
     this.cluster = cluster;
-    this.down = down;
+    this.downIds = down.map(({ id }) => id);
     this.nextToDeliver = cluster.sent.length;
   }
 
@@ -42,7 +42,7 @@ export class HealedNetwork {
       const livelock = detector.observe(generation);
       if (livelock !== undefined) throw cluster.violation('No Livelock', undefined, livelock);
       for (const envelope of generation) {
-        if (envelope.message.to !== this.down?.id && !isLost?.(envelope)) cluster.deliver(envelope);
+        if (!this.downIds.includes(envelope.message.to) && !isLost?.(envelope)) cluster.deliver(envelope);
       }
     }
   }

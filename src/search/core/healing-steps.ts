@@ -11,11 +11,7 @@ import { Observations } from '../../model/observations.js';
 import { memberNames } from '../members/schedule.js';
 import type { CheckedRun, CheckRunOptions } from '../subject.js';
 import { runCoreSchedule } from './run.js';
-import type { CoreSchedule, CoreStep } from './schedule.js';
-
-export function withoutHealing({ healsWithout: _healsWithout, ...unhealed }: CoreSchedule): CoreSchedule {
-  return unhealed;
-}
+import { type CoreSchedule, type CoreStep, withoutHealing } from './schedule.js';
 
 /** Runs a schedule, and also returns one without healing whose steps do what that run did. It may still end differently. */
 export function runAndListHealing(

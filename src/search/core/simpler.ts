@@ -9,7 +9,15 @@
  */
 
 import type { Stream } from '../../engine/index.js';
-import { type CoreSchedule, type CoreSettings, type CoreStep, MAX_SPARES, type MembershipChange } from './schedule.js';
+import {
+  type CoreSchedule,
+  type CoreSettings,
+  type CoreStep,
+  MAX_SPARES,
+  type MembershipChange,
+  membersLeftDown,
+  withHealing,
+} from './schedule.js';
 import { TUNINGS } from './settings.js';
 
 /** Yields simpler versions of a failing schedule. The consumer adopts each that still fails, so `current()` may change at any `yield`. */
@@ -19,8 +27,11 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
     settings: { ...current().settings, ...settings },
   });
 
-  // Healing in which no member stays down (`healsWithout: 0`). Then the simplest value of each setting.
-  if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
+  // Healing in which fewer members stay down. Then the simplest value of each setting.
+  for (const id of membersLeftDown(current())) {
+    const others = membersLeftDown(current()).filter((other) => other !== id);
+    yield withHealing(current(), others);
+  }
   yield withSettings({ spares: 0, learners: 0 });
   yield withSettings({ preVote: false });
   for (const checkQuorum of [false, true]) if (current().settings.preVote) yield withoutPreVote(current(), checkQuorum);
@@ -143,9 +154,8 @@ function withoutMember(schedule: CoreSchedule, gone: number): CoreSchedule {
     steps.push(renamed(step, (id) => Math.min(newId(id), voters + spares - 1)));
   }
   const shrunk = { ...schedule, settings: { ...settings, ...smaller }, steps };
-  return healsWithout === undefined
-    ? shrunk
-    : { ...shrunk, healsWithout: healsWithout === gone ? 0 : newId(healsWithout) };
+  const down = membersLeftDown(schedule).filter((id) => id !== gone);
+  return healsWithout === undefined ? shrunk : withHealing(shrunk, down.map(newId));
 }
 
 function renamed(step: CoreStep, newId: (id: number) => number): CoreStep {

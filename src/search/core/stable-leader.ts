@@ -41,8 +41,8 @@ interface HealthyCluster {
 export interface DisturbanceParts {
   readonly cluster: CoreCluster;
   readonly network: HealedNetwork;
-  /** All nodes except `down`, which takes no part. */
   readonly running: readonly CoreNode[];
+  /** One of the other nodes, which take no part. */
   readonly down: CoreNode | undefined;
   /** After this many rounds, a quorum has practically always elected a leader. */
   readonly maxRounds: number;

@@ -12,8 +12,8 @@
 
 import type { Stream } from '../../engine/index.js';
 import type { Example } from '../steering/rarity.js';
-import { drawMemberLeftDown } from './random-cluster.js';
-import type { CoreSchedule } from './schedule.js';
+import { drawMembersLeftDown } from './random-cluster.js';
+import { type CoreSchedule, withHealing, withoutHealing } from './schedule.js';
 
 export interface Turn {
   /** The turn is taken after the move that reaches this step. */
@@ -42,7 +42,7 @@ export function varyWalk(draws: Stream, { run: original, moment }: Example<WalkP
   const turns = [...original.turns.filter((turn) => turn.atMs < atMs), { atMs, member, seed: draws.below(1e9), moves }];
 
   // Healing shows whether the cluster is stuck in the rare state, so a variation that stays close to that state always heals.
-  const { healsWithout: _healsWithout, ...unhealed } = original.schedule;
+  const unhealed = withoutHealing(original.schedule);
   if (unhealed.isOnlyCompared || !(moves <= FEW_MOVES || draws.chance(0.25))) return { schedule: unhealed, turns };
-  return { schedule: { ...unhealed, healsWithout: drawMemberLeftDown(draws, unhealed.settings) }, turns };
+  return { schedule: withHealing(unhealed, drawMembersLeftDown(draws, unhealed.settings)), turns };
 }

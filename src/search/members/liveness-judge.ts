@@ -134,7 +134,7 @@ export class LivenessJudge {
 
     // A rolling restart may still be going on.
     const wasRecovered = this.recovery.hasRecovered();
-    if (this.recovery.areAllRequired())
+    if (this.recovery.areOnlyRequiredUp())
       this.waitRecordingOutages(
         'the watches to catch up',
         () => this.owedEventText() === undefined && (!wasRecovered || this.recovery.hasRecovered()),
@@ -219,7 +219,7 @@ export class LivenessJudge {
   private judgeClients(waiting: ReadonlySet<number>, awaited: string): Violation | undefined {
     const { nowUs: atUs } = this.parts.cluster.simulator;
     const { balancer } = this.parts.schedule.settings;
-    if (!this.recovery.areAllRequired()) {
+    if (!this.recovery.areOnlyRequiredUp()) {
       // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
       if (balancer === 'pick-first') return undefined;
       if (balancer !== 'round-robin' && waiting.size > 0) this.awaitLuckyPicks(waiting);
@@ -251,7 +251,7 @@ export class LivenessJudge {
     }
     // A watch on a member that was removed or is cut off gets no events. This is so in etcd, too.
     const owed = this.owedEventText();
-    if (owed === undefined || !this.recovery.areAllRequired()) return undefined;
+    if (owed === undefined || !this.recovery.areOnlyRequiredUp()) return undefined;
     const text = `${owed} in ${(WATCH_LIMIT_FACTOR * this.recovery.limitUs) / 1e6} s`;
     return { property: 'Watch Reliable', atUs, member: '', text };
   }

@@ -136,8 +136,11 @@ export class Recovery {
     return [...this.requiredMembers(), ...this.parts.cluster.members.filter(isServing)];
   }
 
-  areAllRequired(): boolean {
-    return this.requiredMembers().length === this.parts.cluster.members.length;
+  /** Whether clients can reach only required members, since all others have crashed for good. */
+  areOnlyRequiredUp(): boolean {
+    const required = this.requiredMembers();
+    const isGone = (member: Member): boolean => !member.up && this.parts.faults.hasLastingFault(member);
+    return this.parts.cluster.members.every((member) => required.includes(member) || isGone(member));
   }
 
   /** The voters according to the member that has applied most. */

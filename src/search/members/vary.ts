@@ -76,7 +76,7 @@ function volleyAt({ draws, original, moment }: Variation): ScheduleStep[] {
 function sequel({ draws, original, moment, constraints }: Variation): ScheduleStep[] {
   const { steps } = drawSchedule(draws, { ...constraints, settings: original.settings });
   // Drop the steps that wait for an event, since events are counted from the start of the run. Also drop permanent faults and
-  // new learners, since a run has at most one of each, and the original may already have it.
+  // new learners, since a run has only a few of them, and the original may already have those.
   const movable = steps.filter((step) => {
     if (step.after !== undefined) return false;
     return step.kind === 'client' || !(step.lasting || step.action === 'add-learner');

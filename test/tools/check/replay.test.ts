@@ -32,7 +32,7 @@ describe('a counterexample with a mutant', () => {
     expect(exitCode).toBe(1);
     expect(stderr).toContain(`seed ${seed} shows this violation; the recorded seed ${schedule.seed} shows none`);
     expect(JSON.parse(readFileSync(join(folder, 'again/found.json'), 'utf8'))).toMatchObject({
-      format: 'etcdsim-counterexample-10',
+      format: 'etcdsim-counterexample-11',
       schedule: { seed },
     });
     expect((await typed('etcdsim replay again/found.json', folder)).stderr).toBe('the same as recorded\n');
