@@ -159,6 +159,29 @@ const OLD_MESSAGES: WalkProfile = {
   ],
 };
 
+/** Snapshots overtake entries or are overtaken, and arrive again. Their recipients have uncommitted entries, of this term or an earlier one. */
+const LATE_SNAPSHOTS: WalkProfile = {
+  lateTypes: ['MsgSnap', 'MsgTimeoutNow', 'MsgTimeoutNow'],
+  moves: [
+    ...SHORT_TERMS,
+    [[3, 6], (walk) => walk.cluster.act('propose', walk.leader())],
+    [[2, 6], (walk) => walk.repeatSnapshot(walk.anyone())],
+    [[1, 3], (walk) => walk.sendSnapshots(walk.leader())],
+    [[0, 3], (walk) => walk.takeFrom(walk.inFlight)],
+    [[0, 1], (walk) => walk.partition()],
+    [[0, 1], (walk) => walk.stallApply(walk.anyone())],
+    [[0, 0, 2], (walk) => walk.stallDisk(walk.anyone())],
+    [[0, 0, 1], (walk) => walk.losePower(walk.anyone())],
+  ],
+  reactions: [
+    ['timing-out', [8], (walk) => walk.expireTimers()],
+    ['elected', [0, 6], (walk, node) => walk.cluster.act('propose', node)],
+    ['elected', [0, 3], (walk, node) => walk.isolate(node)],
+    ['progressed', [1, 3], (walk, node) => walk.sendSnapshots(node)],
+    ['overwriting', [4], (walk, node) => walk.repeatSnapshot(node)],
+  ],
+};
+
 /** Leadership transfers overlap membership changes and each other, and their messages may come late. */
 const TRANSFERS: WalkProfile = {
   begin: (walk) => walk.lagBehind(walk.anyone()),
@@ -187,6 +210,7 @@ export function drawProfile(walk: RandomWalk, seed: number): WalkProfile {
   const { asyncWrites, voters } = walk.cluster.settings;
   if (profile !== ANYTHING || voters < 3) return profile;
   if (seed % 11 === 0) return OLD_MESSAGES;
+  if (seed % 13 === 0) return LATE_SNAPSHOTS;
   // Only with asynchronous writes does a member go on voting and storing while it lags in applying.
   return seed % (asyncWrites ? 3 : 17) === 0 ? TRANSFERS : ANYTHING;
 }
