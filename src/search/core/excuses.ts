@@ -40,10 +40,11 @@ function hasDisruptiveMember(running: readonly CoreNode[]): boolean {
   };
   const newest = running.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a));
   const leaders = running.filter(({ role }) => role === 'leader');
-  return running.some((node) => {
-    if (!knows(newest, node)) return running.some((other) => knows(newest, other) && asks(node, other));
-    return leaders.some((leader) => knows(leader, node) && node.term > leader.term && !asks(node, leader));
-  });
+  const ignoresLeader = (node: CoreNode): boolean =>
+    leaders.some((leader) => knows(leader, node) && node.term > leader.term && !asks(node, leader));
+  const campaignsAfterRemoval = (node: CoreNode): boolean =>
+    !knows(newest, node) && running.some((other) => knows(newest, other) && asks(node, other));
+  return running.some((node) => ignoresLeader(node) || campaignsAfterRemoval(node));
 }
 
 /** Whether `other` is a voter or a learner in the node's configuration. */

@@ -35,6 +35,11 @@ const SYNCS_PER_REPETITION = 32;
 /** The range that holds the keys k0, k1, ... */
 const ALL_KEYS = { key: 'k', rangeEnd: 'l' };
 
+/** The name of the client that knows only this member. */
+export function directClientName({ name }: Member): string {
+  return `${name}-client`;
+}
+
 export class CheckClients {
   readonly operations: RecordedOperation[] = [];
   readonly watches: RecordedWatch[] = [];
@@ -79,7 +84,7 @@ export class CheckClients {
     if (client === undefined) {
       client = this.newDirectClient(member, 'c');
       this.directClients.set(member, client);
-      this.names.set(client, `${member.name}-client`);
+      this.names.set(client, directClientName(member));
     }
     return client;
   }

@@ -13,6 +13,7 @@ import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
 import { owedEvent } from '../../checking/replay/watches.js';
 import { requestTimeoutUs } from '../../model/etcd/config.js';
 import type { MemberEvent } from '../../model/etcd/index.js';
+import { directClientName } from './clients.js';
 import { askEveryMember, type UnservedRequest, unservedText } from './member-service.js';
 import type { Recovery, RunParts } from './recovery.js';
 
@@ -258,7 +259,11 @@ export class LivenessJudge {
 
   /** An event that some watch has yet to see, in words. */
   private owedEventText(): string | undefined {
-    for (const watch of this.parts.clients.openWatches.keys()) {
+    const { clients, cluster, faults } = this.parts;
+    // A client that knows only one member cannot move its watch to another.
+    const strandedClients = cluster.members.filter((member) => faults.hasLastingFault(member)).map(directClientName);
+    for (const watch of clients.openWatches.keys()) {
+      if (strandedClients.includes(watch.client)) continue;
       const event = owedEvent(watch, this.parts.history.log, this.lastRevision);
       if (event !== undefined) return `watch ${watch.name} of ${watch.client} has not seen ${describeEvent(event)}`;
     }
