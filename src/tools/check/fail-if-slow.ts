@@ -45,13 +45,14 @@ interface SearchOptions extends SearchInput, Record<'runs' | 'coreRuns' | 'timeM
 
 /** The command that repeats a search, and stops at its first slow recovery. */
 export function failIfSlowCommand(
-  { scenario, set, invariants, waived = [], runs, coreRuns, timeMs }: SearchOptions,
+  { scenario, set, invariants, withoutFaults = [], waived = [], runs, coreRuns, timeMs }: SearchOptions,
   { seed, mutant }: { readonly seed: string; readonly mutant?: string },
 ): string {
   const words = scenario === undefined ? [] : [scenario];
   for (const { path, value, flag } of set) words.push(...(flag ? [flag, value] : ['--set', `${path}=${value}`]));
   if (mutant !== undefined) words.push('--mutant', mutant);
   for (const file of invariants) words.push('--invariant', file);
+  for (const fault of withoutFaults) words.push('--without-fault', fault);
   for (const property of waived) if (property !== RECOVERS_IN_TIME) words.push('--waive', waiverName(property));
   if (runs !== undefined) words.push('--runs', String(runs));
   if (coreRuns !== undefined) words.push('--core-runs', String(coreRuns));

@@ -161,7 +161,8 @@ export function chosenFaults(functionName: string, choice: FaultChoice): readonl
   return CHECKED_FAULTS.filter((name) => (faults?.includes(name) ?? true) && !withoutFaults?.includes(name));
 }
 
-function problemWithFaults(names: unknown): string | undefined {
+/** What is wrong with a list of the names of faults; undefined if nothing is. */
+export function problemWithFaults(names: unknown): string | undefined {
   if (!Array.isArray(names)) return `expected a list of names, such as ['crash'], found ${describe(names)}`;
   return names
     .filter((name) => !Object.hasOwn(UNCHECKED_FAULTS, name))
