@@ -26,6 +26,8 @@ export class VariantView {
   private readonly acks = new Map<MemberId, { term: number; ackedUs: number; rttUs: number }>();
   leaderHeardUs = 0;
   handedOverInTerm = -1;
+  /** The latest term in which the member has deferred a commit. */
+  deferredInTerm = -1;
 
   constructor(process: DecidingProcess, own: Pick<VariantMember, 'options' | 'memory'>) {
     this.process = process;
@@ -50,6 +52,11 @@ export class VariantView {
   /** This leader has told another member to take over. */
   handedOver(): void {
     this.handedOverInTerm = this.raft.term;
+  }
+
+  /** The variant has decided whether this leader commits now. */
+  commitDecided(isDeferred: boolean): void {
+    if (isDeferred) this.deferredInTerm = this.raft.term;
   }
 
   /** Raft has processed this message. */

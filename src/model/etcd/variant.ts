@@ -38,10 +38,15 @@ export interface VariantDecisions<Member = VariantMember> {
   isElectionQuorum?(member: Member, question: QuorumQuestion): boolean;
   /** Whether an entry that these members have stored is committed. CheckQuorum requires the same quorum. */
   isCommitQuorum?(member: Member, question: QuorumQuestion): boolean;
+  /**
+   * Whether the leader commits now what a quorum has stored. While it *defers* its commits, it is asked again at every tick. It
+   * remains the leader meanwhile, and goes on replicating.
+   */
+  mayCommit?(member: Member, question: CommitQuestion): boolean;
   /** Whether these members' heartbeat responses confirm a ReadIndex request. */
   isReadQuorum?(member: Member, question: QuorumQuestion): boolean;
   /** Whether the leader answers a ReadIndex request without a round of heartbeats. */
-  holdsLease?(member: Member, question: Question<boolean>): boolean;
+  holdsLease?(member: Member, question: LeaseQuestion): boolean;
   /** Whether the member serves a linearizable read from its own store at once, without ReadIndex. */
   readsLocally?(member: Member, question: Question<boolean>): boolean;
   /** Whether a follower or candidate holds its messages back until its entries, term and vote are on disk. */
@@ -67,6 +72,16 @@ export interface VoteQuestion extends Question<boolean> {
   readonly isPreVote: boolean;
   /** Whether the leader has asked the candidate to take over. */
   readonly isTransfer: boolean;
+}
+
+export interface CommitQuestion extends Question<boolean> {
+  /** The index that would become the commit index. Its entry is of the leader's term. */
+  readonly index: number;
+}
+
+export interface LeaseQuestion extends Question<boolean> {
+  /** The member that has received the read: the leader itself, or a follower or learner. */
+  readonly from: string;
 }
 
 /** Every superset of a quorum must be a quorum too. In a joint configuration, the question is asked about each half. */
@@ -135,6 +150,7 @@ export const DECISIONS = {
   transfersTo: 'voter',
   isElectionQuorum: 'flag',
   isCommitQuorum: 'flag',
+  mayCommit: 'flag',
   isReadQuorum: 'flag',
   holdsLease: 'flag',
   readsLocally: 'flag',

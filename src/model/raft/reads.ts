@@ -48,7 +48,7 @@ export function handleReadConfirmation(raft: Raft, response: Message): void {
 function confirmRead(raft: Raft, request: Message): void {
   const index = raft.log.committed;
   // A lease replaces the quorum's answer.
-  if (raft.rules.holdsLease(raft)) {
+  if (raft.rules.holdsLease(raft, request.from === NONE ? raft.id : request.from)) {
     answerRead(raft, request, index);
     return;
   }

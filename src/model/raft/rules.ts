@@ -150,8 +150,8 @@ export const etcdRules = Object.freeze({
   mayAnswerReads(member: MemberState): boolean {
     return member.log.termOrZero(member.log.committed) === member.term;
   },
-  /** Whether the leader answers a read without asking a quorum. Thesis §6.4.1 */
-  holdsLease(member: MemberState): boolean {
+  /** Whether the leader answers a read that `_from` has received without asking a quorum. Thesis §6.4.1 */
+  holdsLease(member: MemberState, _from: MemberId): boolean {
     return member.config.readOnlyOption === 'lease-based';
   },
   /** How many reads a quorum has confirmed since the term began. Thesis §6.4 */
