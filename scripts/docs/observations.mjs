@@ -19,6 +19,8 @@ const MEANINGS = {
   'became-voter': 'The learner was promoted to a voter.',
   'voters-miscounted':
     'The member applied an old membership change after a later snapshot, as etcd does, and now has the wrong voters.',
+  'commits-deferred': 'A variant keeps the leader from committing.',
+  'commits-resumed': 'The leader commits again.',
   'out-of-memory': 'The member reached its memory limit, and was killed.',
   'database-full': "The member's database reached its quota, so all members now refuse writes.",
 

@@ -82,7 +82,7 @@ export function violationSection(counterexample: Counterexample): ReportSection 
       ...(keyEvents.length === 0 ? [] : [`Key events: ${keyEvents.join('; ')}.`]),
       ...(memberStates.length === 0 ? [] : [`${capital(MEMBER_STATES_HEADING)}: ${memberStates.join('; ')}.`]),
       isCore(schedule)
-        ? 'The Raft core has no clock: each step counts as 1 ms. A message that nobody receives is lost.'
+        ? 'In the Raft core, each step counts as 1 ms. A message that nobody receives is lost.'
         : 'All times count from the start of the run.',
     ],
   };

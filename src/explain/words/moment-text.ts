@@ -56,6 +56,10 @@ export function momentText(moment: Moment): string | undefined {
       return `${moment.member} joins as a learner: it gets all data, and has no vote.`;
     case 'became-voter':
       return `${moment.member} is promoted, and votes from now on.`;
+    case 'commits-deferred':
+      return `${moment.member} defers its commits.`;
+    case 'commits-resumed':
+      return `${moment.member} commits again.`;
     case 'voters-miscounted':
       return `${miscountText(moment)}.`;
     case 'out-of-memory':

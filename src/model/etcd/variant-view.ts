@@ -28,6 +28,7 @@ export class VariantView {
   handedOverInTerm = -1;
   /** The latest term in which the member has deferred a commit. */
   deferredInTerm = -1;
+  private wasLastCommitDeferred = false;
 
   constructor(process: DecidingProcess, own: Pick<VariantMember, 'options' | 'memory'>) {
     this.process = process;
@@ -56,7 +57,11 @@ export class VariantView {
 
   /** The variant has decided whether this leader commits now. */
   commitDecided(isDeferred: boolean): void {
-    if (isDeferred) this.deferredInTerm = this.raft.term;
+    const { term } = this.raft;
+    const wasDeferred = this.wasLastCommitDeferred && this.deferredInTerm === term;
+    this.wasLastCommitDeferred = isDeferred;
+    if (isDeferred) this.deferredInTerm = term;
+    if (isDeferred !== wasDeferred) this.process.announce(isDeferred ? 'commits-deferred' : 'commits-resumed');
   }
 
   /** Raft has processed this message. */

@@ -3,6 +3,7 @@ import type { Observations } from '../../model/observations.js';
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { isBrokenOff } from './not-injected.js';
+import { MIN_MEASURED_OUTAGE_US } from './write-outages.js';
 
 /** The events of a run in words, with times from the start of the workload. */
 export class Timeline {
@@ -13,7 +14,10 @@ export class Timeline {
   /** @param clock virtual time, µs */
   constructor(observations: Observations, clock: () => number) {
     this.clock = clock;
+    const deferredUs = new Map<string, number>();
     observations.subscribe('roles', (event) => {
+      if (event.kind === 'commits-deferred') deferredUs.set(event.member, event.atUs);
+      if (event.kind === 'commits-resumed') this.noteDeferral(event.member, event.atUs - deferredUs.get(event.member)!);
       if (event.kind === 'became-leader') this.note(`${event.member} leads in term ${event.term}`);
       if (event.kind === 'became-learner') this.note(`${event.member} is a learner`);
       if (event.kind === 'became-voter') this.note(`${event.member} is promoted, and votes from now on`);
@@ -31,6 +35,12 @@ export class Timeline {
   /** Events before this call, such as the first election, are left out. */
   start(): void {
     this.startUs = this.clock();
+  }
+
+  /** A variant may defer every commit a little, so only a wait that can count as an outage is noted. */
+  private noteDeferral(member: string, waitedUs: number): void {
+    if (waitedUs >= MIN_MEASURED_OUTAGE_US)
+      this.note(`${member} commits again, after a wait of ${durationText(waitedUs)}`);
   }
 
   readonly note = (text: string): void => {

@@ -161,6 +161,8 @@ export class Recorder {
         this.learners.delete(member);
         become('follower');
         break;
+      case 'commits-deferred':
+      case 'commits-resumed':
       case 'voters-miscounted':
       case 'database-full':
       case 'out-of-memory':

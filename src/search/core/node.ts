@@ -254,6 +254,7 @@ export class CoreNode {
       streams: env.streams,
       clockUs: () => this.clockUs,
       timeRead: () => env.timeRead(),
+      announce: (kind) => env.publish({ kind, atUs: env.nowUs, member: this.name }),
     };
   }
 
