@@ -17,12 +17,14 @@ function linesOf(schedule: AnySchedule, mutant: string): string[] {
 test('the counterexample for a leaderless cluster shows which member never campaigned', () => {
   // Only m1 and m3 have the leader's first entry, and m1 stays down.
   const script = new Script({ preVote: true }).step(1, 'campaign').exchange(1, 3);
-  expect(linesOf({ ...script.healed, healsWithout: 1 }, 'voter-never-campaigns').slice(-3)).toEqual([
+  expect(linesOf({ ...script.healed, healsWithout: 1 }, 'voter-never-campaigns').slice(-5)).toEqual([
     '  m1: down',
     expect.stringMatching(
       /^ {2}m2: pre-candidate, term 2, last entry 1\/1, voters m1 m2 m3, pre-votes \d{2,}, elections 0$/,
     ),
     '  m3: follower of m1, term 2, last entry 2/2, voters m1 m2 m3, no campaign',
+    'diagnosis:',
+    "  m3 refuses m2's pre-vote request for term 3: m2's last entry 1/1 is behind 2/2",
   ]);
 });
 

@@ -10,7 +10,10 @@ import {
   checkSafety,
   checkSchedule,
   invariant,
+  type QuorumQuestion,
+  type Variant,
   type VariantDecisions,
+  type VariantMember,
   variant,
 } from '../../src/index.js';
 import { withSeedThat } from './seed-search.js';
@@ -77,8 +80,9 @@ describe('a variant that votes for any log, found in the Raft core', () => {
   test('passes once it is fixed, and the report says what was tried', async () => {
     expect(await checkFixed(found, { variant: fixed, faultyVariant: faulty })).toEqual({
       seeds: 101,
-      searchRuns: 9500,
-      wideSearchRuns: 8000,
+      searchRuns: 9900,
+      wideSearchRuns: 8400,
+      wideCoreRuns: 8000,
       isBugReproduced: true,
     });
   });
@@ -100,6 +104,41 @@ describe('a variant that votes for any log, found in the Raft core', () => {
   });
 });
 
+describe('a variant that lets one of two voters go on alone after a silence', () => {
+  /** With `isHalfFixed`, only the first voter may do so, which is still unsafe across a membership change. */
+  function pair(isHalfFixed: boolean) {
+    const isQuorum = (
+      member: VariantMember<object, { heardUs: number }>,
+      { etcd, members, voters }: QuorumQuestion,
+    ) => {
+      const isSilent = member.clockUs - member.memory.heardUs > 2 * member.electionTimeoutUs;
+      const mayGoOn =
+        voters.length === 2 && members.includes(member.name) && (!isHalfFixed || member.name === voters[0]);
+      return etcd || (mayGoOn && isSilent);
+    };
+    return variant({
+      name: 'pair',
+      summary: 'a test',
+      remember: () => ({ heardUs: 0 }),
+      decisions: {
+        onMessage({ memory, clockUs }) {
+          memory.heardUs = clockUs;
+        },
+        isElectionQuorum: isQuorum,
+        isCommitQuorum: isQuorum,
+      },
+    }) as Variant;
+  }
+
+  test('is found with complete members, and half a fix fails in the Raft core', async () => {
+    const faults = ['partition'];
+    const found = await failureOf(checkSafety({ variant: pair(false), faults, settings: { voters: 2 } }));
+    expect(found.schedule).not.toHaveProperty('level');
+    const again = await failureOf(checkFixed({ ...found, fixed: { settings: {} } }, { variant: pair(true) }));
+    expect(again.schedule).toHaveProperty('level', 'core');
+  });
+});
+
 test("a fix passes if only the search reaches the event of one's own invariant, but not if nothing does", async () => {
   const acknowledging = (check: () => string | undefined) =>
     invariant({
@@ -118,7 +157,13 @@ test("a fix passes if only the search reaches the event of one's own invariant, 
 
 test('a file with a mutant passes only while that mutant still fails', async () => {
   const file = stored('test/released/1.12.0-b526ab56/stored/core.json');
-  expect(await checkFixed(file)).toEqual({ seeds: 101, searchRuns: 0, wideSearchRuns: 0, isBugReproduced: true });
+  expect(await checkFixed(file)).toEqual({
+    seeds: 101,
+    searchRuns: 0,
+    wideSearchRuns: 0,
+    wideCoreRuns: 0,
+    isBugReproduced: true,
+  });
   await expect(checkFixed(withoutSteps(file))).rejects.toThrow('even with the bug');
 });
 

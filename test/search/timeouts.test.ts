@@ -22,6 +22,11 @@ const idle = (settings: Partial<CheckSettings>): Schedule => ({
   steps: [],
 });
 
+test('a fixed slow disk gets no lease checkpoint every second, which would keep the leader from renewing leases', () => {
+  expect(valuesOf('leaseCheckpointMs', { fsyncMs: 60 })).toContain(1000);
+  expect(valuesOf('leaseCheckpointMs', { fsyncMs: 1200 })).toEqual(new Set([undefined]));
+});
+
 describe('with a fixed delay', () => {
   test.each([
     [60, [800, 2000], [5, 10]],

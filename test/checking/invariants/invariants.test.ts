@@ -140,6 +140,16 @@ const wrong: readonly [property: string, events: readonly TraceEvent[], text: st
     ],
     'm2 leads term 3 with the durable votes of m2 m3; its voters are m1 m2 m3 m4',
   ],
+  [
+    'Election Quorum',
+    [
+      ['m2', voters(5, ['m1', 'm3', 'm4'])],
+      ['m3', vote(3, 'm2')],
+      ['m4', vote(3, 'm2')],
+      ['m2', leads(3)],
+    ],
+    'm2 leads term 3, but is not a voter; its voters are m1 m3 m4',
+  ],
   ['Monotone Commit', [['m2', commit(3, 2)]], 'm2 goes from commit index 4 back to 3'],
   [
     'Monotone Commit',

@@ -46,6 +46,7 @@ test('a variant that makes the same decisions as etcd produces the same results'
     transfersTo: asEtcd,
     isElectionQuorum: asEtcd,
     isCommitQuorum: asEtcd,
+    mayCommit: asEtcd,
     isReadQuorum: asEtcd,
     holdsLease: asEtcd,
     readsLocally: asEtcd,
@@ -61,6 +62,36 @@ test('a variant that makes the same decisions as etcd produces the same results'
     expect([own.metrics, own.members, own.series]).toEqual([stock.metrics, stock.members, stock.series]);
     expect(own.timeline.map(({ text }) => text)).toContain('not etcd: the members use the variant mine');
   }
+});
+
+describe('a leader that defers its commits from 2 s to 6 s on its clock', () => {
+  const decisions: VariantDecisions = { mayCommit: ({ clockUs }) => clockUs < 2e6 || clockUs >= 6e6 };
+  const set = { 'stop.after': '9s', 'client.request-timeout': '10s' };
+
+  test.each([1, 3])('keeps its leadership, and commits without a further request, with %i members', (members) => {
+    const once = { 'workload.operations': 'put', 'workload.rate': '0.3/s', 'cluster.members': members };
+    const { metrics } = run({ decisions }, { ...set, ...once });
+    expect([metrics['leader_changes']!.value, metrics['errors']!.value]).toEqual([0, 0]);
+    // The put at 3.3 s ends when the wait does, and not with the next put at 6.7 s.
+    expect(metrics['put_latency_max']!.value).toBeGreaterThan(2000);
+    expect(metrics['put_latency_max']!.value).toBeLessThan(3000);
+  });
+});
+
+test("a new leader's wait counts in no_writes, although no write is sent during it", () => {
+  const rare = {
+    ...CRASH,
+    'client.balancer.to': 'm2',
+    'stop.after': '21s',
+    'workload.operations': 'put',
+    'workload.rate': '0.1/s',
+  };
+  const noWrites = (untilUs: number): number =>
+    run({ decisions: { mayCommit: ({ term, clockUs }) => term <= 3 || clockUs >= untilUs } }, rare).metrics[
+      'no_writes'
+    ]!.value;
+  expect(noWrites(0)).toBeLessThan(2.5);
+  expect(noWrites(7e6) - noWrites(4e6)).toBeCloseTo(3, 1);
 });
 
 describe('reads and writes with a variant', () => {
@@ -83,6 +114,12 @@ describe('reads and writes with a variant', () => {
     expect(delays({ holdsLease: () => true }, follower)).toEqual([5, 3]);
     expect(delays(undefined, { ...follower, 'cluster.raft.read-only-option': 'lease-based' })).toEqual([5, 3]);
     expect(delays({ readsLocally: () => true }, follower)).toEqual([5, 1]);
+  });
+
+  test('holdsLease is told which member has received the read', () => {
+    const decisions: VariantDecisions = { holdsLease: (_member, { from }) => from === 'm2' };
+    const readDelays = (to: string) => delays(decisions, { 'client.balancer.to': to })[1];
+    expect(['m1', 'm2', 'm3'].map(readDelays)).toEqual([3, 3, 5]);
   });
 
   test('followers that do not wait for their fsync acknowledge sooner', () => {

@@ -104,12 +104,13 @@ describe('checking a variant', () => {
     expect(message.match(/\d ms /g).length).toBeLessThan(30);
   });
 
-  test.each([
-    { holdsLease: () => true },
-    { grantsVote: ({ clockUs }: { clockUs: number }, { etcd }: { etcd: boolean }) => etcd || clockUs === 0 },
-  ])('that relies on a clock raises no false alarm in the Raft core', async (decisions) => {
-    const search = checkSafety({ variant: { ...anyVote, decisions }, runs: 0, coreRuns: 50 });
-    expect(await search.then(({ leftOut }) => leftOut.join(), String)).toMatch(/Raft core.* a clock/);
+  test('with a lease does not run in the Raft core', async () => {
+    const search = checkSafety({
+      variant: { ...anyVote, decisions: { holdsLease: () => true } },
+      runs: 0,
+      coreRuns: 50,
+    });
+    await expect(search).rejects.toThrow(/Raft core.* clocks that agree/);
   });
 });
 

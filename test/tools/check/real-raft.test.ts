@@ -17,6 +17,7 @@ import { withRaftProgram } from '../../../src/tools/check/raft-program.js';
 import { shellWord } from '../../../src/words/shell.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 import { startWithNode } from '../../processes.js';
+import { EXCUSED, isStuckWithoutExcuse } from '../../search/core/excused.js';
 import { buildChangedLibrary, type Change } from './changed-library.js';
 
 const SCHEDULE = 'examples/precautions/keep-one-voter.json';
@@ -51,6 +52,11 @@ describe('the real etcd-io/raft', { tags: 'go' }, () => {
     expect(stderr).toMatch(/^confirmed: .*\nthe same as recorded/);
     expect(stderr.includes('and panics')).toBe(stdout.includes('No Panic'));
     expect(exitCode).toBe(1);
+  });
+
+  it.each(EXCUSED)('is stuck too if $name', async ({ schedule }) => {
+    const stuck = async (library: Parameters<typeof drivenBy>[0]) => isStuckWithoutExcuse(schedule, drivenBy(library));
+    expect(await withRaftProgram(raft, stuck, { safetyOnly: true })).toBe(true);
   });
 
   it('differs from the port after a one-line change, which yields a short, replayable counterexample', async () => {

@@ -48,8 +48,42 @@ describe('the example variants', () => {
     expect(await violated(settings)).toBe(property);
   });
 
+  test('lease-guard passes without clock drift, and fails if it forgets its wait in a restart', async () => {
+    const folder = emptyFolder();
+    const code = readFileSync(`${EXAMPLES}lease-guard.js`, 'utf8');
+    writeFileSync(join(folder, 'right.mjs'), code);
+    writeFileSync(join(folder, 'wrong.mjs'), code.replace('receivedUs: 0', 'receivedUs: -Infinity'));
+    const check = (flags: string) =>
+      typed(`etcdsim check --without-fault clock-drift --seed 1 --jobs 1 ${flags}`, folder);
+    const passed = await check('--variant ./right.mjs --runs 30');
+    expect([passed.exitCode, passed.stdout]).toEqual([0, expect.stringContaining('left out: the fault clock-drift')]);
+    const { stdout } = await check('--variant ./wrong.mjs');
+    expect(stdout).toMatch(/violated: (Exclusive Leader Lease|Linearizability)/);
+    expect(stdout).toContain('restarts in term');
+  });
+
   test('pass with a commit quorum below a majority if it intersects the election quorum', async () => {
     expect(await violated(quorums(4, 2, 2), 15)).toBeUndefined();
+  });
+});
+
+describe('--without-fault', () => {
+  test("removes a kind from the scenario's faults", async () => {
+    const set = [
+      { path: 'faults', value: '[{at: 1s, action: crash, target: m1}, {at: 1s, action: pause, target: m2}]' },
+    ];
+    const without = (...withoutFaults: string[]) =>
+      searchSpace({ scenario: undefined, set, invariants: [], withoutFaults });
+    expect((await without('crash')).constraints.actions).toEqual(['pause']);
+    await expect(without('crash', 'pause')).rejects.toThrow('no kind of fault is left');
+  });
+
+  test.each([
+    ['--without-fault clok-drift', 'did you mean clock-drift?'],
+    ['--without-fault crash --without store-term-first', 'cannot be combined'],
+  ])('refuses %s', async (flags, message) => {
+    const { exitCode, stderr } = await typed(`etcdsim check ${flags}`, emptyFolder());
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 });
 

@@ -1,0 +1,19 @@
+import { vi } from 'vitest';
+import * as excuses from '../../../src/search/core/excuses.js';
+import { runCoreSchedule } from '../../../src/search/core/run.js';
+import type { CoreSchedule } from '../../../src/search/core/schedule.js';
+import type { CheckRunOptions } from '../../../src/search/subject.js';
+import { storedCases } from '../stored-cases.js';
+
+/** Schedules that end in a state from which etcd-io/raft does not recover. */
+export const EXCUSED = storedCases<{ name: string; schedule: CoreSchedule }>('core/excused.jsonl');
+
+/** Whether the cluster fails to recover if it gets all the rounds of healing. */
+export function isStuckWithoutExcuse(schedule: CoreSchedule, options: CheckRunOptions = {}): boolean {
+  const spy = vi.spyOn(excuses, 'isExcused').mockReturnValue(false);
+  try {
+    return runCoreSchedule(schedule, options).violation !== undefined;
+  } finally {
+    spy.mockRestore();
+  }
+}
