@@ -1,5 +1,5 @@
 // Tests whether `etcdsim replay --fixed` tells a whole fix from a *partial* one, which mends the bug only for some settings, among them
-// those of the counterexample. Needs a build, and takes about eight CPU minutes. Arguments select bugs by name.
+// those of the counterexample. Needs a build, and takes about twenty CPU minutes. Arguments select bugs by name.
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,6 +20,11 @@ const thatSize = ({ voters }) => `m.voters.length === ${voters}`;
 const upToThatSize = ({ voters }) => `m.voters.length <= ${voters}`;
 const thatTimeout = ({ tickMs, electionTicks }) => `m.electionTimeoutUs === ${1000 * tickMs * electionTicks}`;
 
+/** Whether the member has heard from no leader for this many election timeouts. */
+const silentFor = (timeouts) => `m.clockUs - m.leaderHeardUs > ${timeouts} * m.electionTimeoutUs`;
+/** At a leader: the followers that have answered a heartbeat of the last two election timeouts. */
+const LIVE = 'm.followers.filter((f) => f.ackedUs > m.clockUs - 2 * m.electionTimeoutUs)';
+
 /** By name: the variant's decisions, and the extent of its partial fix. */
 const BUGS = {
   'half-elects': [quorum('isElectionQuorum', HALF), upToThatSize],
@@ -32,6 +37,39 @@ const BUGS = {
   'leader-reads-locally': ["readsLocally: (m) => !isMended(m) && m.role === 'leader'", thatSize],
   'followers-read-locally': ["readsLocally: (m) => !isMended(m) && m.role === 'follower'", thatTimeout],
   'endless-lease': ['holdsLease: (m) => !isMended(m)', thatSize],
+
+  // These partial fixes make the bug rarer in every cluster. Most read the clock.
+  'impatient-voters': [`grantsVote: (m, q) => q.etcd || (!isMended(m) && ${silentFor(1)})`, () => `!(${silentFor(6)})`],
+  'impatient-candidates': [
+    `isElectionQuorum: (m, q) => q.etcd || (!isMended(m) && ${silentFor(1)} && 2 * q.members.length >= q.voters.length)`,
+    () => `!(${silentFor(5)})`,
+  ],
+  'commits-with-live-followers': [
+    `isCommitQuorum: (m, q) => q.etcd || (!isMended(m) && 2 * q.members.length > ${LIVE}.length + 1)`,
+    () => `${LIVE}.length === 0`,
+  ],
+  'reads-with-live-followers': [
+    `isReadQuorum: (m, q) => q.etcd || (!isMended(m) && q.members.length > ${LIVE}.length)`,
+    () => `${LIVE}.length === 0`,
+  ],
+  'no-fsync-after-a-start': ['waitsForFsync: (m) => isMended(m) || m.clockUs > 20e6', () => "m.role !== 'follower'"],
+  'old-members-retire': ['mayCampaign: (m) => isMended(m) || m.clockUs < 1e6', () => "m.name !== 'm2'"],
+  'waits-for-all-followers': [
+    'mayCommit: (m, q) => isMended(m) || m.followers.every((f) => f.matchIndex >= q.index)',
+    () => 'm.followers.filter((f) => f.matchIndex <= m.commitIndex).length <= 1',
+  ],
+  'waits-for-a-recent-heartbeat': [
+    `mayCommit: (m) => isMended(m) || ${LIVE}.length === m.followers.length`,
+    () => 'm.voters.length % 2 === 1',
+  ],
+  'refuses-shorter-logs': [
+    'grantsVote: (m, q) => q.etcd && (isMended(m) || q.lastIndex >= m.lastIndex)',
+    () => 'm.lastIndex - m.commitIndex <= 2',
+  ],
+  'only-the-first-campaigns': [
+    'mayCampaign: (m) => isMended(m) || m.name === m.voters[0]',
+    () => `m.voters.indexOf(m.name) < 2 && ${silentFor(2)}`,
+  ],
 };
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUGS);
