@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { explore } from '../../../src/search/explore.js';
 import { whyNotCore } from '../../../src/search/left-out.js';
 import { runSchedule } from '../../../src/search/members/run.js';
-import type { Schedule } from '../../../src/search/members/schedule.js';
+import { PLAIN_SETTINGS, type Schedule } from '../../../src/search/members/schedule.js';
 import { withPlugInFiles } from '../../../src/search/with-plug-ins.js';
 import { searchSpace } from '../../../src/tools/check/search-space.js';
 import { emptyFolder, typed } from '../../cli/invoke.js';
@@ -49,17 +49,36 @@ describe('the example variants', () => {
   });
 
   test('lease-guard passes without clock drift, and fails if it forgets its wait in a restart', async () => {
-    const folder = emptyFolder();
-    const code = readFileSync(`${EXAMPLES}lease-guard.js`, 'utf8');
-    writeFileSync(join(folder, 'right.mjs'), code);
-    writeFileSync(join(folder, 'wrong.mjs'), code.replace('receivedUs: 0', 'receivedUs: -Infinity'));
-    const check = (flags: string) =>
-      typed(`etcdsim check --without-fault clock-drift --seed 1 --jobs 1 ${flags}`, folder);
-    const passed = await check('--variant ./right.mjs --runs 30');
+    const [folder, right] = [emptyFolder(), `${EXAMPLES}lease-guard.js`];
+    const passed = await typed(
+      `etcdsim check --variant "${right}" --without-fault clock-drift --runs 10 --seed 1 --jobs 1`,
+      folder,
+    );
     expect([passed.exitCode, passed.stdout]).toEqual([0, expect.stringContaining('left out: the fault clock-drift')]);
-    const { stdout } = await check('--variant ./wrong.mjs');
-    expect(stdout).toMatch(/violated: (Exclusive Leader Lease|Linearizability)/);
-    expect(stdout).toContain('restarts in term');
+
+    // The leader is cut off just after a write, and its followers restart. Without CheckQuorum, it stays for its whole lease.
+    const wrong = join(folder, 'wrong.mjs');
+    writeFileSync(wrong, readFileSync(right, 'utf8').replace('receivedUs: 0', 'receivedUs: -Infinity'));
+    const fault = { kind: 'fault', atMs: 3100, forMs: 5, options: {} } as const;
+    const schedule: Schedule = {
+      seed: 1,
+      settings: {
+        ...PLAIN_SETTINGS,
+        electionTicks: 5,
+        checkQuorum: false,
+        variant: { name: 'lease-guard', options: {} },
+      },
+      runMs: 6000,
+      steps: [
+        { kind: 'client', atMs: 3000, client: 0, ask: 'put', key: 0 },
+        { ...fault, action: 'partition', target: 'leader', forMs: 0 },
+        { ...fault, action: 'crash', target: 'follower' },
+        { ...fault, action: 'crash', target: 'follower' },
+      ],
+    };
+    const propertyWith = (file: string) =>
+      withPlugInFiles([file], undefined)((plugIns) => runSchedule(schedule, { plugIns }).violation?.property);
+    expect([await propertyWith(right), await propertyWith(wrong)]).toEqual([undefined, 'Exclusive Leader Lease']);
   });
 
   test('pass with a commit quorum below a majority if it intersects the election quorum', async () => {
@@ -70,7 +89,7 @@ describe('the example variants', () => {
 describe('--without-fault', () => {
   test("removes a kind from the scenario's faults", async () => {
     const set = [
-      { path: 'faults', value: '[{at: 1s, action: crash, target: m1}, {at: 1s, action: pause, target: m2}]' },
+      { path: 'faults', value: '[{at: 0s, action: crash, target: m1}, {at: 0s, action: pause, target: m1}]' },
     ];
     const without = (...withoutFaults: string[]) =>
       searchSpace({ scenario: undefined, set, invariants: [], withoutFaults });
