@@ -161,5 +161,7 @@ test('faults that lose the quorum together stay causes, even if one of them is a
     'stop.after': '9s',
   });
   expect(text).toMatch(/m2's crash .* caused the outage together/);
-  expect(effects).not.toContain('none');
+  expect(effects).toMatch(/^cause joint/);
+  // The two crashes alone give just under half of the outage, so m3's crash is only said to lengthen it.
+  expect(text).toMatch(/m3's crash \(3 to 4 s\) is not harmless: .* writes stall for/);
 });

@@ -116,7 +116,7 @@ cluster: { members: 3, raft: { quota-backend-bytes: 4MiB } }
 workload: { kind: open-loop, operations: put, rate: 0.1/s, arrivals: even, value-size: 200kB }
 faults: [{ at: 5s, action: slow-disk, target: follower, extra: 5ms, for: 5s }]
 stop: { after: 5m }
-expect: [no_writes < 3s]`,
+expect: [no_writes < 5m]`,
       '--replications',
       '2',
     );
@@ -125,7 +125,7 @@ expect: [no_writes < 3s]`,
 
   test('advises more writes, and no longer run, if too few were sent to see an outage', async () => {
     const rare = ['workload={ kind: sequential, operations: put, think-time: 22s }', 'stop.after=30s'];
-    const settings = [...rare, 'faults=[{ at: 3s, action: pause, target: m1, for: 2s }]'];
+    const settings = [...rare, 'client.endpoints=[m2]', 'faults=[{ at: 3s, action: pause, target: m2, for: 4s }]'];
     const { text } = await sweep(LATE_STALL, ...settings.flatMap((each) => ['--set', each]), '--replications', '2');
     expect(text).toContain("Raise the workload's write rate");
     expect(text).not.toContain(LONGER_RUN);
