@@ -91,6 +91,7 @@ test.each([
 });
 
 test.each([
+  ['the limit exceeds all the time that the stall could have cost', '6s', slowDisks(['m1'], '3s')],
   ['the disks are merely slow', '500ms', slowDisks(['m1', 'm2', 'm3'], '50ms')],
   ['the quorum and the writers can do without the stalled disk', '500ms', slowDisks(['m3'], '3s')],
 ])('the assertion passes if %s', async (_, limit, sections) => {
@@ -122,4 +123,10 @@ test('a verdict gives no_writes too, if that includes stalls that are too brief 
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
     /No write succeeded for 70\d ms\..* With one brief stall, the time without writes adds up to 95\d ms\./,
   );
+});
+
+test('the wait for the first responses of a distant cluster is no outage', async () => {
+  const cluster = { leader: 'm1', raft: { 'election-timeout': '10s' } };
+  const network = { members: { egress: { delay: '500ms' } } };
+  expect((await gate('200ms', { cluster, network, workload: puts('20/s') })).exitCode).toBe(0);
 });
