@@ -41,6 +41,7 @@ function uncheckedHint({ metric }: Assertion, run: CellResult): string {
   if (missed?.reason === 'never-injected') return 'Check that each fault is due before the run ends, and has a target.';
   if (missed?.reason === 'refused') {
     const count = run.metrics['operations_refused']?.value ?? 1;
+    if (missed.hasSucceededBefore) return `If some repetitions may fail, assert operations_refused <= ${count}.`;
     return `If ${count === 1 ? 'the operation is' : 'these operations are'} meant to fail, assert operations_refused = ${count}.`;
   }
   if (missed !== undefined) return isLoadPart(missed) ? LONGER_RUN_HINT : 'Check that the clients can reach a member.';

@@ -124,10 +124,11 @@ export function unfinishedWarnings(runs: readonly { readonly metrics: object }[]
 
 export function notInjectedIn(metrics: RunResult['metrics']): readonly NotInjected[] {
   const parts: NotInjected[] = [];
-  for (const [name, { refusal, isPreempted }] of Object.entries(metrics)) {
+  for (const [name, { refusal, hasSucceededBefore, isPreempted }] of Object.entries(metrics)) {
     const what = name.startsWith('not_injected') ? parseMetric(name).labels.fault : undefined;
     if (what === undefined) continue;
-    if (refusal !== undefined) parts.push({ what, reason: 'refused', error: refusal });
+    if (refusal !== undefined)
+      parts.push({ what, reason: 'refused', error: refusal, ...(hasSucceededBefore && { hasSucceededBefore }) });
     else {
       const reason = what.startsWith('faults[') ? 'never-injected' : 'never-began';
       parts.push({ what, reason, ...(isPreempted && { isPreempted }) });
@@ -141,9 +142,12 @@ export function notInjectedText(parts: readonly NotInjected[]): string {
   const missed = parts.filter(({ reason }) => reason === 'never-injected').map(({ what }) => what);
   const clauses =
     missed.length === 0 ? [] : [`${listed(missed)} ${missed.length === 1 ? 'was' : 'were'} never injected`];
-  for (const { what, reason, error } of parts) {
-    if (reason === 'refused')
-      clauses.push(`${isBrokenOff(error) ? `${what} broke off` : `etcd refused ${what}`}: "${error}"`);
+  for (const { what, reason, error, hasSucceededBefore } of parts) {
+    if (reason === 'refused') {
+      const subject = hasSucceededBefore ? `the last repetition of ${what}` : what;
+      const hint = hasSucceededBefore ? ` (to accept that, assert an upper bound on ${OPERATIONS_REFUSED})` : '';
+      clauses.push(`${isBrokenOff(error) ? `${subject} broke off` : `etcd refused ${subject}`}: "${error}"${hint}`);
+    }
     if (reason === 'never-began') clauses.push(`${what} never began`);
   }
   if (parts.some((part) => part.isPreempted)) clauses.push(PREEMPTED);

@@ -142,3 +142,49 @@ test('a compaction with nothing left to compact counts as injected', () => {
   const faults = ['3s', '6s'].map((at) => ({ at, action: 'compact', target: 'leader' }));
   expect(notInjected({ workload: { kind: 'idle' }, faults })).toBeUndefined();
 });
+
+describe('a repeated operation whose last attempt fails', () => {
+  const defragment = { at: '2s', action: 'defragment', target: 'm2', every: '5s' };
+  const lateCrash = { at: '10s', action: 'crash', target: 'm2' };
+  const run = async (faults: readonly object[], ...expectations: string[]) => {
+    const file = join(emptyFolder(), 'repeated.yaml');
+    writeFileSync(file, JSON.stringify({ ...BASE, faults, expect: ['errors = 0', ...expectations] }));
+    const { exitCode, stdout, stderr } = await invoke('run', file, '--jobs', '1');
+    return { exitCode, text: (stdout + stderr).replaceAll(/\s+/g, ' ') };
+  };
+
+  test('fails the assertions, with a hint', async () => {
+    const { exitCode, text } = await run([defragment, lateCrash]);
+    expect(text).toMatch(/the last repetition of faults\[0\].* assert an upper bound on operations_refused/);
+    expect(exitCode).toBe(1);
+  });
+
+  test.each([
+    ['operations_refused <= 1', 0],
+    ['operations_refused < 1', 1],
+    ['operations_refused >= 0', 1],
+  ])('with the assertion %s has the exit code %d', async (assertion, exitCode) => {
+    expect((await run([defragment, lateCrash], assertion)).exitCode).toBe(exitCode);
+  });
+
+  test('is not accepted by an upper bound if it has never succeeded', async () => {
+    expect((await run([defragment, { ...lateCrash, at: '1s' }], 'operations_refused <= 9')).exitCode).toBe(1);
+  });
+
+  const backups = (target: string, crashAt: string) => ({
+    cluster: { leader: 'm1', prefill: { size: '20MB', keys: 200 } },
+    network: { members: { 'line-rate': '80Mbit' } },
+    faults: [
+      { at: '1s', action: 'save-snapshot', target, every: '5s' },
+      { at: crashAt, action: 'crash', target: 'm1' },
+    ],
+  });
+
+  test('includes a backup that breaks off', () => {
+    expect(notInjected(backups('m1', '12s'))).toMatchObject([{ reason: 'refused', hasSucceededBefore: true }]);
+  });
+
+  test('does not include a backup that later succeeds at the new leader', () => {
+    expect(notInjected(backups('leader', '7s'))).toBeUndefined();
+  });
+});
