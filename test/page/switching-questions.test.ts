@@ -55,10 +55,10 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     await currentAnswerOf(page).waitFor();
   }
 
-  test('shows no headline between the old answer and the new one', async () => {
+  test('states no result between the old answer and the new one', async () => {
     const page = await ask(PICK_LEADER);
     await answerOf(page).getByText(/^Yes/).waitFor();
-    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, expect.stringMatching(/^Yes/)]);
+    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, 'Comparing…', expect.stringMatching(/^Yes/)]);
   });
 
   test('shows no comparison if stopped between the two runs, and resumes after an edit', async () => {
@@ -67,7 +67,8 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     expect(await answerOf(page).textContent()).not.toContain('(instead of');
     expect(await currentAnswerOf(page).count()).toBe(0);
     await editNumber(page);
-    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, expect.stringMatching(/^Yes/)]);
+    await answerOf(page).getByText(/^Yes/).waitFor();
+    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, 'Comparing…', expect.stringMatching(/^Yes/)]);
   });
 
   test('does not show the old metrics as "before" after Stop and an edit', async () => {
