@@ -64,3 +64,13 @@ test.each([
     expect(`${outcome.stdout}${outcome.stderr}`.includes('not checked')).toBe(exitCode === 1);
   },
 );
+
+test('the kubelets of other zones also leave an isolated API server that restarts behind the partition', () => {
+  const faults = [
+    { at: '1s', action: 'partition', target: 'c' },
+    { at: '2s', action: 'power-off', target: 'm3', for: '5s' },
+  ];
+  const workload = { nodes: 12, 'lease-holders': 1 };
+  const { value } = runCluster(workload, '100s', { cluster: STACKED, network: ZONES, faults });
+  expect(value('nodes_not_ready')).toBe(4);
+});

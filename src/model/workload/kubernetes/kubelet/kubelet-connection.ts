@@ -83,13 +83,16 @@ export class KubeletConnection implements KeptConnection {
 
   /** Gives a silent apiserver up after this time, or as soon as its machine is back and resets the connection. */
   private closeAfter(waitUs: number): void {
-    const { machine, hungUp } = this.apiserver;
+    const { apiserver } = this;
     const closed = new Signal();
     this.closed = closed;
-    hungUp.whenFired(closed.fire);
+    apiserver.hungUp.whenFired(() => {
+      // A reset does not cross a partition.
+      if (!this.owner.isCutOff(apiserver)) closed.fire();
+    });
     const giveUp = (): void => {
       if (!closed.fired) this.reconnect();
     };
-    machine.simulator.schedule(waitUs, giveUp, undefined);
+    apiserver.machine.simulator.schedule(waitUs, giveUp, undefined);
   }
 }
