@@ -30,6 +30,8 @@ interface ResponseWriterParts extends Pick<ProcessContext, 'simulator' | 'progra
 export class ResponseWriter {
   private readonly parts: ResponseWriterParts;
   private readonly writer: BatchWriter<ServerFrame>;
+  /** The goroutine that encodes watch responses, so that a burst of events does not hold up the responses to calls. */
+  private readonly watchEncoder: BatchWriter<ServerFrame>;
   private readonly wanted = new ByNumber<true>();
   /** Large responses and the chunks of streamed ones, while they wait for room in the window. Small frames overtake them. */
   private readonly held = new Fifo<ServerFrame>();
@@ -45,6 +47,7 @@ export class ResponseWriter {
       write: this.encoded,
       outUsPerByte: config.cpu.sendByteUs,
     });
+    this.watchEncoder = new BatchWriter(program, { wakeUs: 0, write: (frame, bytes) => this.push(frame, bytes) });
   }
 
   /** What the client has not received yet. */
@@ -66,13 +69,24 @@ export class ResponseWriter {
     return this.wanted.get(id) !== undefined;
   }
 
-  /** @param encodingUs CPU time for this frame, besides that for sending its bytes */
-  push(frame: ServerFrame, bytes: number, encodingUs = 0): void {
+  push(frame: ServerFrame, bytes: number): void {
     if (!this.isWanted(frame.id)) return;
     this.waitingBytes += bytes;
     const { byteUs, messageUs } = this.parts.tls;
-    const isStreamMessage = frame.kind === 'watch-message' || frame.kind === 'lease-message';
-    this.writer.push(frame, bytes, encodingUs + byteUs * bytes + (isStreamMessage ? messageUs : 0));
+    this.writer.push(frame, bytes, byteUs * bytes + (frame.kind === 'lease-message' ? messageUs : 0));
+  }
+
+  /** @param encodingUs CPU time to encode the response, besides that for TLS and for sending its bytes */
+  pushWatchResponse(frame: ServerFrame, bytes: number, encodingUs: number): void {
+    const { writer, watchEncoder } = this;
+    const { byteUs, messageUs } = this.parts.tls;
+    // A lone small response is encoded by the writer, which saves a simulation event.
+    if (writer.isBusy || watchEncoder.isBusy || bytes >= LARGE_RESPONSE_BYTES)
+      watchEncoder.push(frame, bytes, encodingUs + messageUs);
+    else {
+      this.waitingBytes += bytes;
+      writer.push(frame, bytes, encodingUs + messageUs + byteUs * bytes);
+    }
   }
 
   /** Writes one of HTTP/2's own frames, which go ahead of all data and have no payload to pay for. */
@@ -95,6 +109,7 @@ export class ResponseWriter {
     this.isOpen = false;
     this.wanted.drain();
     this.writer.clear();
+    this.watchEncoder.clear();
   }
 
   private readonly encoded = (frame: ServerFrame, bytes: number): void => {
