@@ -119,7 +119,7 @@ function scatterRoles(grid: Grid, layout: Plotted['layout'], { series }: AxisRol
   return { legendAxes: legendAxis ? [legendAxis] : [], scatterAxis };
 }
 
-function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: AxisRoles): HeatMapSpec {
+function heatMap(_grid: Grid, { title, label, values, layout, areRatios }: Plotted, roles: AxisRoles): HeatMapSpec {
   const tileAxis = (axis: WordedAxis) => {
     const hasNumbers = isNumeric(axis);
     const sorted = hasNumbers ? axis.values.toSorted((a, b) => a.number! - b.number!) : axis.values;
@@ -144,6 +144,7 @@ function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: 
     maps: maps.length > 0 ? maps : [{ title: '', tiles: [] }],
     note,
     isLogarithmic: layout.log?.includes('y') === true,
+    areRatios,
   };
 }
 

@@ -20,6 +20,8 @@ export interface HeatMapSpec {
   readonly maps: readonly { readonly title: string; readonly tiles: readonly Tile[] }[];
   /** Whether the colour scale is logarithmic. All values must then be above 0. */
   readonly isLogarithmic: boolean;
+  /** Whether the values are ratios. Those below 1 then get a hue of their own, so that the map shows which side wins. */
+  readonly areRatios?: boolean | undefined;
   readonly note?: string | undefined;
 }
 
@@ -36,8 +38,10 @@ interface Tile extends Pick<Estimate, 'mean' | 'isLowerBound' | 'notInjected'> {
 interface ColorScale {
   /** The lowest and the highest value, as text. */
   readonly ends: readonly string[];
-  /** The intensity of a value's colour, 0..1. */
+  /** The intensity of a value's colour, up to 1. It is negative for a ratio below 1. */
   readonly intensity: Scale;
+  /** The intensity of the lowest value, and of the highest. */
+  readonly intensities: readonly [number, number];
   text(value: number): string;
 }
 
@@ -56,23 +60,33 @@ export function heatMapChart(figure: HeatMapSpec, { isPaper, isNarrow }: Sheet):
   };
 }
 
-function colorScale({ maps, isLogarithmic }: HeatMapSpec): ColorScale {
+function colorScale({ maps, isLogarithmic, areRatios }: HeatMapSpec): ColorScale {
   const values = maps.flatMap(({ tiles }) => tiles.map(({ mean }) => mean));
   const [low = 1, high = 1] = extent(values);
   const decimals = values.every(Number.isInteger) ? 0 : Math.max(decimalsFor(high, 3), decimalsFor(low, 2));
   const text = (value: number): string => value.toFixed(decimals);
-  return { ends: [low, high].map(text), intensity: scaleOf({ ends: [low, high], isLogarithmic }, [0, 1]), text };
+  // Each side of 1 has the whole range of intensities, or a small gain would vanish beside a large loss.
+  const ofRatio = (ratio: number): number => (ratio < 1 ? (ratio - 1) / (1 - low) : (ratio - 1) / (high - 1 || 1));
+  const intensity = areRatios ? ofRatio : scaleOf({ ends: [low, high], isLogarithmic }, [0, 1]);
+  return {
+    ends: [low, high].map(text),
+    intensity,
+    intensities: areRatios ? [intensity(low), intensity(high)] : [0, 1],
+    text,
+  };
 }
 
 const RAMP = { steps: 10, stepWidth: 12 } as const;
 
 /** The legend entry: a colour ramp from the lowest value to the highest. */
-function rampKey({ ends: [low = '', high = ''] }: ColorScale): LegendKey {
+function rampKey({ ends: [low = '', high = ''], intensities: [from, to] }: ColorScale): LegendKey {
   const { steps, stepWidth } = RAMP;
   const indent = textWidth(low) + 6;
   const sample = (x: number, y: number): string => {
     const edge = (step: number): number => x + indent + step * stepWidth;
-    const tiles = range(steps).map((i) => tileAt({ x: [edge(i), edge(i + 1)], y: [y - 6, y + 6] }, i / (steps - 1)));
+    const tiles = range(steps).map((i) =>
+      tileAt({ x: [edge(i), edge(i + 1)], y: [y - 6, y + 6] }, from + ((to - from) * i) / (steps - 1)),
+    );
     return textAt(edge(0) - 5, y + 4.5, low, { anchor: 'end' }) + tiles.join('');
   };
   return { name: high, sampleWidth: indent + steps * stepWidth, sample };
@@ -89,17 +103,17 @@ function tileMarks(tiles: readonly Tile[], scale: ColorScale, { x, y }: Plot): r
     const { column, row, mean } = tile;
     const intensity = scale.intensity(mean);
     const text = marked(tile, doValuesFit ? scale.text(mean) : '');
-    const look = { ...TICK_FONT, anchor: 'middle', color: intensity > 0.75 ? CARD : INK };
+    const look = { ...TICK_FONT, anchor: 'middle', color: Math.abs(intensity) > 0.75 ? CARD : INK };
     const box: Box = { x: [x(column - 0.5), x(column + 0.5)], y: [y(row - 0.5), y(row + 0.5)] };
     return tileAt(box, intensity) + (text && textAt(x(column), y(row) + 4, text, look));
   });
 }
 
-/** One hue, so that the order survives in greyscale. */
+/** One hue for all but ratios below 1, so that the order survives in greyscale. */
 function tileAt(box: Box, intensity: number): string {
-  const opacity = (0.08 + 0.92 * intensity).toFixed(2);
+  const opacity = (0.08 + 0.92 * Math.abs(intensity)).toFixed(2);
   return rectangleAt(
     box,
-    `fill="${COLORS['member-1'].light}" fill-opacity="${opacity}" stroke="${CARD}" stroke-width="0.5"`,
+    `fill="${COLORS[intensity < 0 ? 'member-2' : 'member-1'].light}" fill-opacity="${opacity}" stroke="${CARD}" stroke-width="0.5"`,
   );
 }

@@ -66,4 +66,13 @@ describe('a figure of three axes', () => {
       [0, 1.5],
     ]);
   });
+
+  test('gives the tiles of a speed-up below 1 another hue than those above', () => {
+    const figure = sweepRatioFigure({ ...SWEEP, layout: { heatMap: true } }) as HeatMapSpec;
+    const huesOf = (...means: number[]) => {
+      const tiles = means.map((mean, column) => ({ mean, column, row: 0 }));
+      return new Set(figureSvg({ ...figure, maps: [{ title: '', tiles }] }).match(/fill="#\w+" fill-opacity/g)).size;
+    };
+    expect([huesOf(1.1, 2), huesOf(0.2, 0.9), huesOf(0.9, 1.1)]).toEqual([1, 1, 2]);
+  });
 });
