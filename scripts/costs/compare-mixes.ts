@@ -1,20 +1,29 @@
 /*
  * Compares the simulator with real members that each have a CPU quota, under the drawn loads of mixes.ts:
  *
- *     node scripts/costs/compare-mixes.ts speed ETCD      measures a small read, which gives the machine's speed
- *     node scripts/costs/compare-mixes.ts predict SEED    draws the mixes and simulates them; needs a build
- *     node scripts/costs/compare-mixes.ts measure ETCD    runs them on real members; needs root, and resumes if it is interrupted
+ *     node scripts/costs/compare-mixes.ts speed ETCD      fits the machine's speed to one further mix
+ *     node scripts/costs/compare-mixes.ts predict SEED    draws the mixes and simulates them
+ *     node scripts/costs/compare-mixes.ts measure ETCD    runs them on real members, and resumes if it is interrupted
  *
- * Each step adds to measurements/costs/mixes.json. The last one prints how often the two sides agree.
+ * It needs a build, Go and root. Each step adds to measurements/costs/mixes.json. The last one prints how often the two sides agree.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { median } from 'd3-array';
-import { trialsWith } from './cpu-trial.ts';
-import { SMALL_READ } from './kinds-of-work.ts';
-import { BALANCERS, type Balancer, drawMixes, LENGTH_SEC, type Mix, SET_UP_SEC, scenarioOf, trialOf } from './mixes.ts';
+import { type TrialOutcome, trialsWith } from './cpu-trial.ts';
+import {
+  BALANCERS,
+  type Balancer,
+  CALIBRATION_MIX,
+  drawMixes,
+  LENGTH_SEC,
+  type Mix,
+  SET_UP_SEC,
+  scenarioOf,
+  trialOf,
+} from './mixes.ts';
 
 /** The built library. Its types are those of the sources, since the type check needs no build. */
 const { parseScenario, runScenario }: typeof import('../../src/index.js') = createRequire(import.meta.url)('etcdsim');
@@ -27,10 +36,15 @@ const SMALL_READ_US = 171;
 const WINNING_FACTOR = 1.5;
 const CPU_TOLERANCE = 0.2;
 
-type Outcomes = Record<Balancer, { readonly writeMedianMs: number; readonly leaderCores: number }>;
+interface Outcome {
+  readonly writeMedianMs: number;
+  readonly leaderCores: number;
+}
+type Outcomes = Record<Balancer, Outcome>;
 
 interface Comparison {
-  readonly smallReadUs: number;
+  /** As in `cluster.cpu.speed`. */
+  readonly speed: number;
   seed?: string;
   mixes?: (Mix & { readonly predicted: Outcomes; measured?: Outcomes })[];
 }
@@ -39,39 +53,41 @@ const read = (): Comparison => JSON.parse(readFileSync(FILE, 'utf8'));
 const store = (comparison: Comparison): void => writeFileSync(FILE, `${JSON.stringify(comparison, null, 2)}\n`);
 const rounded = (value: number): number => Number(value.toPrecision(3));
 
-function byBalancer(
-  outcomeOf: (balancer: Balancer) => readonly [writeMedianMs: number, leaderCores: number],
-): Outcomes {
-  const entries = BALANCERS.map((balancer) => {
-    const [writeMedianMs, leaderCores] = outcomeOf(balancer).map(rounded);
-    return [balancer, { writeMedianMs, leaderCores }];
-  });
-  return Object.fromEntries(entries);
+function byBalancer(outcomeOf: (balancer: Balancer) => Outcome): Outcomes {
+  return { 'round-robin': outcomeOf('round-robin'), 'pick-leader': outcomeOf('pick-leader') };
 }
 
-function measureSpeed(etcd: string): void {
+function simulated(mix: Mix, balancer: Balancer, speed: number): Outcome {
+  const scenario = parseScenario(JSON.stringify(scenarioOf(mix, balancer, speed)));
+  const { metrics } = runScenario(scenario).result;
+  const setUp = runScenario(scenario, { set: { 'stop.after': `${SET_UP_SEC}s` } }).result.metrics;
+  const leaderCores = (metrics['cpu_m1']!.value - setUp['cpu_m1']!.value) / LENGTH_SEC;
+  return { writeMedianMs: rounded(metrics['latency_writes_median']!.value), leaderCores: rounded(leaderCores) };
+}
+
+function measuredIn({ streams, cpuUs, seconds }: TrialOutcome): Outcome {
+  return { writeMedianMs: rounded(streams[0]!.medianMs), leaderCores: rounded(cpuUs[0] / 1e6 / seconds) };
+}
+
+/** Finds the speed at which the simulated leader needs as much CPU time for `CALIBRATION_MIX` as the real one. */
+function fitSpeed(etcd: string): void {
   const runTrial = trialsWith(etcd);
-  const trial = { lengthMs: 700, streams: [{ ...SMALL_READ, previousValues: false }] };
-  const outcomes = Array.from({ length: 5 }, () => runTrial(trial));
-  // A follower is idle meanwhile.
-  store({ smallReadUs: rounded(median(outcomes, ({ cpuUs, streams }) => (cpuUs[0] - cpuUs[1]) / streams[0]!.count)!) });
+  const trials = [1, 2, 3].map(() => measuredIn(runTrial(trialOf(CALIBRATION_MIX, 'pick-leader'))));
+  const realCores = median(trials, ({ leaderCores }) => leaderCores)!;
+  // CPU time is almost inversely proportional to the speed.
+  let speed = 4;
+  for (let step = 0; step < 4; step++)
+    speed *= simulated(CALIBRATION_MIX, 'pick-leader', speed).leaderCores / realCores;
+  store({ speed: rounded(speed) });
 }
 
 function predict(seed: string): void {
-  const { smallReadUs } = read();
-  const mixes = drawMixes(seed, smallReadUs).map((mix) => {
-    const predicted = byBalancer((balancer) => {
-      const scenario = parseScenario(JSON.stringify(scenarioOf(mix, balancer, SMALL_READ_US / smallReadUs)));
-      const { metrics } = runScenario(scenario).result;
-      const setUp = runScenario(scenario, { set: { 'stop.after': `${SET_UP_SEC}s` } }).result.metrics;
-      return [
-        metrics['latency_writes_median']!.value,
-        (metrics['cpu_m1']!.value - setUp['cpu_m1']!.value) / LENGTH_SEC,
-      ];
-    });
-    return { ...mix, predicted };
-  });
-  store({ smallReadUs, seed, mixes });
+  const { speed } = read();
+  const mixes = drawMixes(seed, SMALL_READ_US / speed).map((mix) => ({
+    ...mix,
+    predicted: byBalancer((balancer) => simulated(mix, balancer, speed)),
+  }));
+  store({ speed, seed, mixes });
 }
 
 function winnerOf(outcomes: Outcomes): Balancer | 'tie' {
@@ -85,10 +101,7 @@ function measure(etcd: string): void {
   const runTrial = trialsWith(etcd);
   const agreements = { winner: 0, leaderCpu: 0 };
   for (const mix of comparison.mixes!) {
-    mix.measured ??= byBalancer((balancer) => {
-      const { streams, cpuUs, seconds } = runTrial(trialOf(mix, balancer));
-      return [streams[0]!.medianMs, cpuUs[0] / 1e6 / seconds];
-    });
+    mix.measured ??= byBalancer((balancer) => measuredIn(runTrial(trialOf(mix, balancer))));
     store(comparison);
 
     const { predicted, measured } = mix;
@@ -103,7 +116,7 @@ function measure(etcd: string): void {
   console.log(`The winner agrees in ${agreements.winner} mixes, and the leader's CPU time in ${agreements.leaderCpu}.`);
 }
 
-const STEPS: Readonly<Record<string, (argument: string) => void>> = { speed: measureSpeed, predict, measure };
+const STEPS: Readonly<Record<string, (argument: string) => void>> = { speed: fitSpeed, predict, measure };
 const [step = '', argument] = process.argv.slice(2);
 if (STEPS[step] === undefined || argument === undefined) {
   console.error('usage: compare-mixes.ts speed ETCD | predict SEED | measure ETCD');

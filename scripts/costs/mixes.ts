@@ -31,6 +31,18 @@ const DEMAND = { lowest: 0.25, highest: 2.5 };
 /** Watchers and leases share this many clients, a third of which use each member under round robin. */
 const CONNECTIONS = 30;
 
+/** A light mix that gives the machine's speed. Work at fixed rates meets cold caches, so a closed loop would overrate the machine. */
+export const CALIBRATION_MIX: Mix = {
+  name: 'calibration',
+  valueBytes: 5000,
+  writesPerSec: 25,
+  listsPerSec: 10,
+  listedKeys: 200,
+  watchers: 60,
+  previousValues: false,
+  leases: 300,
+};
+
 /** Rounded from measurements/costs/table.csv, in small reads. */
 const COSTS = { listedKey: 0.035, event: 0.16, byte: 22e-6 };
 
