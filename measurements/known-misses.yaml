@@ -306,3 +306,56 @@
   expected:
     lease_keep_alive_latency_median, disk-174-02: 11.4
     lease_keep_alive_latency_median, disk-174-18: 20.1
+
+- suite: costs
+  cause: A member that only takes part in the ReadIndex rounds of another member's reads needs a different CPU time than the real one,
+    mostly less, and as little as an eighth beside lists. The costs of a round are calibrated on small reads. Probably, large responses
+    leave the caches cold, and the real rounds had fewer reads each. The error is at most 0.4 ms per list.
+  expected:
+    CPU time of the follower, get, leader, off, 10000B: 0.241
+    CPU time of the follower, get, leader, off, 100000B: 0.234
+    CPU time of the leader, get, follower, off, 10000B: 0.294
+    CPU time of the leader, get, follower, off, 100000B: 0.313
+    CPU time of the leader, list, follower, off, 1000 x 256B: 0.925
+    CPU time of the leader, list, follower, off, 200 x 10000B: 0.897
+    CPU time of the leader, list, follower, off, 1000 x 10000B: 0.965
+    CPU time of the leader, list, follower, off, 50 x 100000B: 0.939
+    CPU time of the follower, get, leader, on, 10000B: 0.237
+    CPU time of the follower, get, leader, on, 100000B: 0.222
+    CPU time of the leader, get, follower, on, 10000B: 0.429
+    CPU time of the leader, get, follower, on, 100000B: 0.44
+    CPU time of the leader, list, follower, on, 1000 x 256B: 1.03
+    CPU time of the leader, list, follower, on, 200 x 10000B: 3.5
+
+- suite: costs
+  cause: Writes of 100 kB varied by up to a factor of 4.5 between the five trials, most of all with TLS. Probably, the cost of new
+    memory varies on this virtual machine.
+  expected:
+    CPU time of the follower, put, follower, off, 100000B: 24.4
+    CPU time of the follower, txn, follower, off, 100000B: 23.9
+    CPU time of the leader, put, leader, on, 100000B: 19.5
+    CPU time of the follower, put, leader, on, 100000B: 12.2
+    CPU time of the leader, put, follower, on, 100000B: 15.9
+    CPU time of the leader, txn, follower, on, 100000B: 16
+    CPU time of the follower, txn, follower, on, 100000B: 25.9
+
+- suite: costs
+  cause: Small writes from 50 callers on one connection cost up to twice as much on real members, most of all at a follower that
+    forwards them. Their costs are calibrated on etcd 3.4.23 with one connection per caller, and were left as they are.
+  expected:
+    CPU time of the follower, put, follower, off, 256B: 1.21
+    CPU time of the leader, txn, leader, off, 256B: 1.57
+    CPU time of the follower, txn, follower, off, 256B: 1.21
+    CPU time of the leader, put, leader, on, 10000B: 4.54
+    CPU time of the follower, put, follower, on, 256B: 2.35
+    CPU time of the leader, txn, leader, on, 256B: 2.96
+    CPU time of the leader, txn, leader, on, 10000B: 4.49
+    CPU time of the follower, txn, follower, on, 256B: 2.34
+    CPU time of the follower, txn, follower, on, 10000B: 4.45
+
+- suite: costs
+  cause: The cause of these has not been found.
+  expected:
+    CPU time of the follower, list, follower, off, 200 x 10000B: 44.6
+    CPU time of the leader, renew, leader, off, 0B: 0.417
+    CPU time of the follower, watch with previous values, follower, on, 100000B: 12.3
