@@ -1,12 +1,13 @@
 # Where does pick leader stop paying off? It saves a round trip per write, but one member then serves every list and every watcher.
 #
-#   etcdsim sweep balancers-busy-leader --heat-map --out busy-leader
+#   etcdsim sweep balancers-busy-leader --metrics latency_writes_mean --heat-map --out busy-leader
 #
 # At load 1, the clients receive 90 MB per second: 50 MB of lists, and 40 MB of watch events.
 name: balancers-busy-leader
 description: >
-  At what load of lists and watch events does round robin write faster than pick leader? Expect pick leader to win by two one-way
-  delays for two writes in three while the leader has CPU time to spare, and to lose at every delay once its two cores are full.
+  At what load of lists and watch events does round robin write faster than pick leader? Pick leader saves two one-way delays
+  on two writes in three, but each write then waits among the events for all watchers. Expect it to win only with a long delay and a
+  light load.
 
 seed: 1
 

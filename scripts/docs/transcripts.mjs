@@ -77,6 +77,11 @@ export const TRANSCRIPTS = {
     `thesis-init-time --vary delay=30ms --vary "leader=m1,m2" --vary "balancer=round-robin,pick-leader,./examples/sticky-balancer.js"`,
     'sticky/paper.svg',
   ),
+  'busy-leader': drawn(
+    'balancers-busy-leader --metrics latency_writes_mean --heat-map',
+    'busy-leader/ratio-paper.svg',
+    [0, 1],
+  ),
   'kubeadm-round-robin': inTime('round-robin'),
   'kubeadm-pick-leader': inTime('pick-leader'),
   'figure-8': {
