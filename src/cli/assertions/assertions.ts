@@ -96,11 +96,21 @@ const REPLACED: OutOfScope = { reason: 'replaced by the expect of a case or an a
 /** Such an assertion still accepts lost requests and refused operations in the shard's runs, as it will in `merge`. */
 const LEFT_TO_MERGE: OutOfScope = { reason: 'it needs the runs of all shards, so etcdsim merge checks it' };
 
-/** The scope of a sweep. A shard has only some runs of each cell, so it cannot check an assertion that tolerates failed runs. */
-export function sweepScope({ shard, replications }: SweepPlan): Scope {
-  const isLeftToMerge = (assertion: Assertion): boolean =>
-    shard !== undefined && shard.of > 1 && toleratedFailures(assertion, replications) > 0;
-  return (assertion) => plainRunScope(assertion) ?? (isLeftToMerge(assertion) ? LEFT_TO_MERGE : undefined);
+/**
+ * The scope of a sweep. A shard has only some runs of each cell, so it cannot check an assertion that tolerates failed runs.
+ *
+ * @param out the folder of `--out`. Without one, nothing could check such an assertion later, so the scope throws a UsageError.
+ */
+export function sweepScope({ shard, replications }: SweepPlan, out: string | undefined): Scope {
+  return (assertion) => {
+    const isLeftToMerge = shard !== undefined && shard.of > 1 && toleratedFailures(assertion, replications) > 0;
+    if (!isLeftToMerge || plainRunScope(assertion) !== undefined) return plainRunScope(assertion);
+    if (out !== undefined) return LEFT_TO_MERGE;
+    throw new UsageError(
+      `${assertion.text} needs the runs of all shards, but this shard would not store its runs`,
+      'add --out DIR to each shard; etcdsim merge then checks the assertion',
+    );
+  };
 }
 
 type AssertedScenario = Pick<ValidScenario, 'scenario' | 'document' | 'described' | 'choices'>;

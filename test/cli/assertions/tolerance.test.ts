@@ -81,6 +81,13 @@ describe('a sharded sweep', () => {
     expect((await invoke('merge', parts)).exitCode).toBe(exitCode);
   });
 
+  test('is refused without --out, since no merge could judge it', async () => {
+    for (const args of [[written(tolerant(2))], [written(), '--expect', tolerant(2)]]) {
+      const outcome = await invoke('sweep', ...args, ...TEN, '--shard', '1/2');
+      expect(outcome).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('add --out DIR') });
+    }
+  });
+
   test('leaves the suffix in --expect to merge too', async () => {
     const [file, parts] = [written(), emptyFolder()];
     for (const i of [1, 2]) {
