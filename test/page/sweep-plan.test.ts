@@ -1,9 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { scenarioIn } from '../../src/explain/sweep/axis-words.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.js';
 import { offeredMetrics } from '../../src/page/sweep/metrics.js';
-import { planOf } from '../../src/page/sweep/plan.js';
+import { planOf, type SweepPlan } from '../../src/page/sweep/plan.js';
 import { SweepSettings } from '../../src/page/sweep/settings.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { parsePath, valueAt } from '../../src/scenario/path.js';
@@ -115,6 +116,15 @@ describe("the playground's sweep plan", () => {
     expect(planOf(CRASH, { ...FORM, ...change })).toMatchObject({
       options: expect.stringContaining(`--baseline ${baseline} `),
     });
+  });
+
+  test("keeps the options of the scenario's own balancer", () => {
+    const own = scenarioOf(`name: a
+client: { balancer: { name: pick-leader, poll-interval: 30s } }
+workload: { kind: sequential, operations: put, count: 1 }`);
+    const { text, set, scenario } = planOf(own, FORM) as SweepPlan;
+    const cell = scenarioIn({ text, set, axes: scenario.sweep.axes }, { 'client.balancer': 'pick-leader' });
+    expect(cell?.client.balancer).toEqual(own.settings.client.balancer);
   });
 
   test('enables the measurement that the selected metric requires', () => {

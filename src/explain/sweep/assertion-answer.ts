@@ -11,12 +11,11 @@ import { missesUnanswered } from '../../analysis/judging/judgement.js';
 import { lostWorkNote, withNote } from '../../analysis/judging/lost-work.js';
 import { judgeCells } from '../../analysis/judging/tolerance.js';
 import { groupBy } from '../../engine/index.js';
-import { parseScenario } from '../../scenario/parse.js';
 import { startsOverQuota } from '../../scenario/resolve.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText } from '../../words/number.js';
 import type { Headline } from '../report/section.js';
-import { settingOf, type WordedAxis } from './axis-words.js';
+import { scenarioIn, settingOf, type WordedAxis } from './axis-words.js';
 import { type Grid, longestNumericAxis } from './grid.js';
 import { numberOf } from './scatter.js';
 
@@ -158,9 +157,8 @@ function quotaText({ scenario }: Grid, axes: readonly WordedAxis[], judged: read
   const failed = judged.filter(({ passes }) => !passes);
   if (failed.length > MAX_PARSED_CELLS) return '';
   const full = failed.filter(({ cell }) => {
-    const set = [...scenario.set, ...Object.entries(cell).map(([path, value]) => ({ path, value }))];
-    const parsed = parseScenario(scenario.text, 'scenario.yaml', { set, choices: scenario.choices, sweep: 'ignored' });
-    return parsed.ok && startsOverQuota(parsed.scenario);
+    const ofCell = scenarioIn(scenario, cell);
+    return ofCell !== undefined && startsOverQuota(ofCell);
   });
   if (full.length === 0) return '';
   const where = full.length === failed.length ? 'wherever it fails' : `in ${full.length} of the cells that fail`;

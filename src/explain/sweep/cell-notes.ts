@@ -3,11 +3,10 @@
 import { max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import { parseScenario } from '../../scenario/parse.js';
 import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { capital, sentences } from '../../words/list.js';
 import { extrapolationNote, kubeadmNote, originNote } from '../start-notes.js';
-import { describeCells } from './axis-words.js';
+import { describeCells, scenarioIn } from './axis-words.js';
 import { type Grid, type GridCell, gridCells } from './grid.js';
 
 /** Only these settings can change a note, and reading a scenario takes milliseconds. */
@@ -16,7 +15,6 @@ const RELEVANT_PATHS =
 
 /** Which cells of a sweep under Kubernetes start too slowly for kubeadm, or lie beyond what was measured. */
 export function kubernetesNotes(grid: Grid): string {
-  const { text, set, choices } = grid.scenario;
   const cells = gridCells(grid).filter(({ runs }) =>
     runs.some(({ metrics }) => 'readyz' in metrics || 'api_calls' in metrics),
   );
@@ -26,10 +24,9 @@ export function kubernetesNotes(grid: Grid): string {
   const alike = groupBy(cells, ({ cell }) => JSON.stringify(relevant.map(({ path }) => cell[path])));
   const scenarios = new Map<GridCell, ResolvedScenario>();
   for (const group of alike.values()) {
-    const values = Object.entries(group[0]!.cell).map(([path, value]) => ({ path, value }));
-    const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...values], choices, sweep: 'ignored' });
-    if (!parsed.ok) continue;
-    for (const cell of group) scenarios.set(cell, parsed.scenario);
+    const scenario = scenarioIn(grid.scenario, group[0]!.cell);
+    if (scenario === undefined) continue;
+    for (const cell of group) scenarios.set(cell, scenario);
   }
 
   // Prefix each distinct note with its cells, such as "with members = 5", unless it applies to all cells.

@@ -30,12 +30,6 @@ import { SweepSettings } from './settings.js';
 export const MAX_POINTS = 50;
 export const MAX_REPLICATIONS = 100;
 
-/** A value that the others can be compared with. */
-export interface NamedBaseline extends SweepBaseline {
-  /** As the form has it: a balancer without its options, or the setting's value. */
-  readonly name: string;
-}
-
 export interface SweepPlan {
   readonly text: string;
   readonly set: readonly Setting[];
@@ -46,8 +40,8 @@ export interface SweepPlan {
   /** Plans with the same key have the same cells. They differ only in their replications, and in how they show them. */
   readonly cellsKey: string;
   /** The balancers, if there are two, and then the values of the setting. */
-  readonly baselines: readonly NamedBaseline[];
-  readonly baseline: NamedBaseline;
+  readonly baselines: readonly SweepBaseline[];
+  readonly baseline: SweepBaseline;
   /** Undefined until a run has shown which metrics there are. */
   readonly metric: string | undefined;
   /** What the command would warn of in these settings. */
@@ -74,7 +68,7 @@ export function planOf(
   const { path, points, replications } = form;
 
   // Check every cell, as the command would.
-  const balancers = balancersOf(form, data);
+  const balancers = balancersOf(form);
   const vary: SweepAxis[] = [{ path, values: [endsOf(form).join('..'), `points=${points}`] }];
   if (balancers.length > 0) vary.push({ path: BALANCER_AXIS, values: balancers.map(({ value }) => value) });
   const withoutOwnSweep = valueAt(data, ['sweep']) === undefined ? [] : [{ path: 'sweep', value: '{}' }];
@@ -86,17 +80,14 @@ export function planOf(
   const { scenario, document } = parsed;
 
   const { values } = scenario.sweep.axes.find((axis) => axis.path === path)!;
-  const baselines = [
-    ...(balancers.length > 1 ? balancers : []),
-    ...values.map((value) => ({ axis: path, value, name: value })),
-  ];
-  const baseline = baselines.find(({ name }) => name === form.baseline) ?? baselines[0]!;
+  const baselines = [...(balancers.length > 1 ? balancers : []), ...values.map((value) => ({ axis: path, value }))];
+  const baseline = baselines.find(({ value }) => value === form.baseline) ?? baselines[0]!;
 
   // The arguments of the equivalent command.
   const args = [
     ...withoutOwnSweep.flatMap((each) => ['--set', `${each.path}=${each.value}`]),
     ...vary.flatMap((axis) => ['--vary', `${shortPath(axis.path, text)}=${axis.values}`]),
-    ...['--baseline', `${shortPath(baseline.axis, text)}=${baseline.name}`],
+    ...['--baseline', `${shortPath(baseline.axis, text)}=${baseline.value}`],
     ...(form.metric === '' ? [] : ['--metrics', form.metric]),
     ...['--replications', String(replications)],
   ];
@@ -141,15 +132,10 @@ function formProblem(form: SweepForm, settings: SweepSettings): string | undefin
   return undefined;
 }
 
-/** The values of the balancers' axis. The scenario's own balancer keeps its options. */
-function balancersOf({ path, balancer, otherBalancer }: SweepForm, data: unknown): readonly NamedBaseline[] {
+/** The values of the balancers' axis. */
+function balancersOf({ path, balancer, otherBalancer }: SweepForm): readonly SweepBaseline[] {
   if (isOfBalancer(path)) return [];
-  const own = valueAt(data, ['client', 'balancer']);
-  return [...new Set([balancer, otherBalancer || balancer])].map((name) => ({
-    axis: BALANCER_AXIS,
-    value: valueAt(own, ['name']) === name ? JSON.stringify(own) : name,
-    name,
-  }));
+  return [...new Set([balancer, otherBalancer || balancer])].map((value) => ({ axis: BALANCER_AXIS, value }));
 }
 
 /** The last key of a path, if the command understands it as that path. */

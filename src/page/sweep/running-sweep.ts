@@ -6,6 +6,7 @@ import type { CellResult } from '../../analysis/judging/cell.js';
 import { readableAssertions } from '../../analysis/judging/cell-assertions.js';
 import { withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
 import type { PlannedRun } from '../../analysis/sweep/planned-runs.js';
+import { settingsOfCell } from '../../scenario/sweep/cell-settings.js';
 import { SimulationThread } from '../simulation-thread.js';
 import { errorText, type SweepPlan } from './plan.js';
 
@@ -39,16 +40,15 @@ export class RunningSweep {
   }
 
   async start(): Promise<void> {
-    const { text, set, runs } = this.plan;
+    const { text, set, runs, scenario } = this.plan;
     const pending = runs.filter((run) => !this.results.has(runKey(run)));
     this.isRunning.value = true;
     this.failure.value = '';
     const work = async (thread: SimulationThread): Promise<void> => {
       for (let run = pending.shift(); run !== undefined; run = pending.shift()) {
-        const cellSettings = Object.entries(run.cell).map(([path, value]) => ({ path, value }));
         const reply = await thread.run({
           text,
-          set: [...set, ...cellSettings],
+          set: [...set, ...settingsOfCell(run.cell, scenario.sweep.axes)],
           replication: run.replication,
           record: false,
         });

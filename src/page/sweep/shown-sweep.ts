@@ -61,7 +61,7 @@ export const formProblem = computed(() => (planned.value && 'problem' in planned
 
 /** What a link holds of the sweep; undefined if there is no plan. */
 export const sharedSweep = computed(
-  (): SweepForm | undefined => plan.value && { ...completeForm.value, baseline: plan.value.baseline.name },
+  (): SweepForm | undefined => plan.value && { ...completeForm.value, baseline: plan.value.baseline.value },
 );
 
 export function toggleSweep(): void {

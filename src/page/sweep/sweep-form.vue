@@ -20,7 +20,7 @@ function field<Name extends keyof SweepForm>(name: Name, shown = (): SweepForm[N
 const [from, to] = [field('from'), field('to')];
 const [points, replications] = [field('points'), field('replications')];
 const [balancer, otherBalancer] = [field('balancer'), field('otherBalancer')];
-const baseline = field('baseline', () => plan.value?.baseline.name ?? '');
+const baseline = field('baseline', () => plan.value?.baseline.value ?? '');
 const metric = field('metric', () => form.value.metric || askedMetric.value || '');
 const path = computed({ get: () => form.value.path, set: (chosen) => chooseSetting(sweepSettings.value.at(chosen)!) });
 
@@ -99,7 +99,7 @@ function endSearch(found?: OfferedSetting): void {
       Baseline
       <select v-model="baseline" :disabled="!plan">
         <optgroup v-for="{ label, items } in baselineGroups" :key="label" :label="label">
-          <option v-for="{ name } in items" :key="name">{{ name }}</option>
+          <option v-for="{ value } in items" :key="value">{{ value }}</option>
         </optgroup>
       </select>
     </label>
