@@ -157,7 +157,7 @@ test.each(['.', 'src', 'plug-in-copies'])(
   },
 );
 
-test('a copy that the user has run as a plug-in stays', async () => {
+test('a copy that the user has run as a plug-in stays, with its package.json', async () => {
   const { at, succeed } = workplace({
     'a.yaml': SCENARIO,
     'mine.mjs': balancerImporting('./first.mjs'),
@@ -166,7 +166,19 @@ test('a copy that the user has run as a plug-in stays', async () => {
   await succeed('run a.yaml --balancer ./mine.mjs --out r');
   await succeed('run a.yaml --balancer r/plug-in-copies/mine.mjs --out r');
   await succeed('run a.yaml --out r');
-  expect(readdirSync(at('r/plug-in-copies'))).toEqual(['first.mjs', 'mine.mjs']);
+  expect(readdirSync(at('r/plug-in-copies'))).toEqual(['first.mjs', 'mine.mjs', 'package.json']);
+});
+
+test('a manifest that has made room for the results of another command still finds its copies', async () => {
+  const { at, succeed } = workplace({
+    'a.yaml': SCENARIO,
+    'own/mine.mjs': balancerImporting('./first.mjs'),
+    'own/first.mjs': FIRST,
+  });
+  await succeed('sweep a.yaml --balancer own/mine.mjs --out r');
+  await succeed('run a.yaml --out r');
+  rmSync(at('own'), { recursive: true });
+  await succeed('sweep r/kept-sweep/manifest.json --run-plug-ins');
 });
 
 test.runIf(HAS_SYMLINKS)(

@@ -8,7 +8,7 @@
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { greatest } from 'd3-array';
 import { fingerprint } from '../../host/files/fingerprints.js';
 import {
@@ -20,6 +20,7 @@ import {
 } from '../../host/plug-ins/modules/index.js';
 import { toJson } from '../../report/json.js';
 import { COPIES_FOLDER, type Copies, isWithin } from '../output/out-folder/copies-folder.js';
+import { KEPT_FOLDER_PREFIX } from '../output/out-folder/replace-results.js';
 import { printStderr } from '../output/output.js';
 import type { ScenarioSource, ValidScenario } from '../scenario-file.js';
 import { isInnerPath, type RecordedCopies } from './recorded-command.js';
@@ -43,13 +44,9 @@ export function copiesOf(
 
   // An addon is no text, and would not load on another kind of machine.
   const files = new Map(plugIns.flatMap(({ ownFiles }) => [...ownFiles]).filter(([path]) => !path.endsWith('.node')));
-  const packages = [
-    ...Map.groupBy(
-      plugIns.flatMap(({ packages }) => packages),
-      ({ name }) => name,
-    ).values(),
-  ]
-    .map(([first]) => first!)
+  const packages = plugIns
+    .flatMap(({ packages }) => packages)
+    .filter(({ name }, i, all) => all.findIndex((each) => each.name === name) === i)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const scopes = scopesOf(files);
   let root = dirname(plugIns[0]!.entry.path);
@@ -60,9 +57,12 @@ export function copiesOf(
   const texts = packageFiles(new Map([...scopes].map(([folder, scope]) => [nameOf(folder) || '.', scope])), packages);
   for (const [path, file] of files) texts.set(nameOf(path), readFileSync(file.path, 'utf8'));
   const sorted = new Map([...texts].filter(([name]) => isInnerPath(name)).sort(([a], [b]) => (a < b ? -1 : 1)));
-  const originals = plugIns.flatMap(({ isOriginal, ownFiles }) => (isOriginal ? [...ownFiles.values()] : []));
+  // An original needs its package.json in order to load, even if both began as copies.
+  const originals = plugIns
+    .flatMap(({ isOriginal, ownFiles }) => (isOriginal ? [...ownFiles.values()] : []))
+    .flatMap(({ path }) => [path, join(packageFilesAbove(path).next().value?.folder ?? dirname(path), 'package.json')]);
   return {
-    copies: { texts: sorted, originals: originals.map(({ path }) => path) },
+    copies: { texts: sorted, originals },
     recorded: {
       plugIns: plugIns
         .map(({ scenario, named, entry }) => ({ scenario, named, copy: nameOf(entry.path) }))
@@ -128,12 +128,19 @@ function copiesIn(subfolder: string, { files }: RecordedCopies): ReadonlyMap<str
   return texts;
 }
 
-/** The subfolder of a results folder that has the copies of its manifest, or that should have them. */
+/**
+ * The subfolder of a results folder that has the copies of its manifest, or that should have them. If the manifest has moved into a
+ * subfolder such as `kept-sweep`, to make room for other results, its copies may have stayed behind.
+ */
 export function copiesFolderIn(folder: string, recorded: RecordedCopies): string {
-  const others = readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name.startsWith(COPIES_FOLDER))
-    .map(({ name }) => join(folder, name));
-  return greatest(others.sort(), (subfolder) => copiesIn(subfolder, recorded).size) ?? join(folder, COPIES_FOLDER);
+  const isKept = basename(resolve(folder)).startsWith(KEPT_FOLDER_PREFIX);
+  const subfolders = (isKept ? [folder, join(folder, '..')] : [folder]).flatMap((parent) =>
+    readdirSync(parent, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && entry.name.startsWith(COPIES_FOLDER))
+      .map(({ name }) => join(parent, name))
+      .sort(),
+  );
+  return greatest(subfolders, (subfolder) => copiesIn(subfolder, recorded).size) ?? join(folder, COPIES_FOLDER);
 }
 
 /** The copies that `merge` carries along from the folders of the shards. Warns of those that none of them has. */

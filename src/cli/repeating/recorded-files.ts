@@ -66,8 +66,7 @@ const changed = (path: string): Obstacle => ({
 });
 
 /** The manifest may come from anybody, so only a plain name and version go into a command. */
-const INSTALLABLE =
-  /^(?<name>(?:@[\w.-]+\/)?\w[\w.-]*)@(?:npm:(?:@[\w.-]+\/)?\w[\w.-]*@)?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/;
+const INSTALLABLE = /^(?:@[\w.-]+\/)?\w[\w.-]*@(?:npm:(?:@[\w.-]+\/)?\w[\w.-]*@)?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/;
 
 /** Finds the files of one manifest. */
 export class ManifestFiles {
