@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { type Mutant, withDecisions, withRules, withVariant } from '../../src/checking/mutants/mutant.js';
-import { checkSafety, checkSchedule, type VariantDecisions, variant } from '../../src/index.js';
+import { checkSafety, checkSchedule, type VariantDecisions, type VariantMember, variant } from '../../src/index.js';
 import { runCoreSchedule } from '../../src/search/core/run.js';
 import { newCounterexample, readCounterexample, replaySchedule } from '../../src/search/counterexample.js';
 import { explore } from '../../src/search/explore.js';
@@ -112,6 +112,11 @@ describe('a variant that reads the clock in the Raft core', () => {
     { mayCommit: ({ clockUs }) => clockUs > 100e6 },
   ])('may wait for 100 s while the cluster heals (case %#)', (decisions) => {
     expect(() => checkSchedule(healed, { variant: mine(decisions) })).not.toThrow();
+  });
+
+  test("learns of its followers' responses to heartbeats", () => {
+    const mayCommit = ({ followers }: VariantMember) => followers.every(({ rttUs = 0 }) => rttUs > 0);
+    expect(() => checkSchedule(healed, { variant: mine({ mayCommit }) })).not.toThrow();
   });
 
   test.each<[string, VariantDecisions]>([

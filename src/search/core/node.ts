@@ -356,6 +356,7 @@ export class CoreNode {
   }
 
   private dispatch(message: Message): void {
+    if (message.type === 'MsgHeartbeat') this.decisions.heartbeatSent(message);
     if (message.to === this.id) this.raw.stepLocal(message);
     else this.env.send(this, message.type === 'MsgSnap' ? this.withCurrentState(message) : message);
   }
