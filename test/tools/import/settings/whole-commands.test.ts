@@ -21,6 +21,7 @@ test.each(
   Object.entries({
     'a Compose command with a flag per line': compose(`command: |\n      etcd\n      --data-dir /d\n      ${TIMERS}`),
     'a Compose entrypoint that has flags too': compose(`entrypoint: etcd --data-dir /d\n    command: ${TIMERS}`),
+    'a command that begins with a variable': compose('command: ETCD_ELECTION_TIMEOUT=5000 etcd --data-dir /d'),
     'a unit that a script writes': script(
       `cat > etcd.service <<END\n[Service]\nExecStart=/usr/bin/etcd --data-dir /d \\\\\n  ${TIMERS}\nEND`,
     ),
@@ -44,6 +45,7 @@ test.each(
     'an ellipsis': script('etcd --data-dir /d ...'),
     "unknown options of a container's engine": script(`docker run -d $OPTIONS ${IMAGE} etcd --data-dir /d`),
     'a file that the script sources': script('. /etc/default/etcd\nexec etcd --data-dir /d'),
+    'variables that the script exports from a file': script('export $(xargs < .env)\nexec etcd --data-dir /d'),
     'a line that is not continued': pod(`sh\n    - -c\n    - |\n      etcd --data-dir /d\n      ${TIMERS}`),
     'its flags under a heading of their own': { 'pod.txt': `Command:\n  etcd\nArgs:\n  ${TIMERS}\n` },
     'a variable that no file of the unit sets': unit('ExecStart=/usr/bin/etcd --data-dir /d $ETCD_OPTS'),
@@ -56,6 +58,7 @@ test.each(
   Object.entries({
     "unknown variables as flags' values": script('etcd --name $HOST --data-dir="$HOME/d" --listen-peer-urls $PEER'),
     "a variable in an image's name": script('docker run -d $REGISTRY:latest /usr/local/bin/etcd --data-dir /d'),
+    'an exported variable of unknown value': script('export HOST=$(hostname)\netcd --data-dir /d'),
     'a redirection': script('nohup etcd --data-dir /d > etcd.log 2>&1 &'),
     'a variable that its file leaves unset': {
       ...unit('EnvironmentFile=/etc/default/etcd\nExecStart=/usr/bin/etcd $DAEMON_ARGS'),
