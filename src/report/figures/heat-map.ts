@@ -2,6 +2,7 @@
 
 import { extent, range } from 'd3-array';
 import type { Estimate } from '../../analysis/statistics/estimate.js';
+import { log } from '../../engine/index.js';
 import { decimalsFor, starOf } from '../numbers.js';
 import { type Scale, scaleOf, TICK_FONT, tileAxis } from './axis.js';
 import type { Chart, LegendKey, Plot } from './chart.js';
@@ -66,7 +67,8 @@ function colorScale({ maps, isLogarithmic, areRatios }: HeatMapSpec): ColorScale
   const decimals = values.every(Number.isInteger) ? 0 : Math.max(decimalsFor(high, 3), decimalsFor(low, 2));
   const text = (value: number): string => value.toFixed(decimals);
   // Each side of 1 has the whole range of intensities, or a small gain would vanish beside a large loss.
-  const ofRatio = (ratio: number): number => (ratio < 1 ? (ratio - 1) / (1 - low) : (ratio - 1) / (high - 1 || 1));
+  const fromOne = (ratio: number): number => (isLogarithmic ? log(ratio) : ratio - 1);
+  const ofRatio = (ratio: number): number => fromOne(ratio) / (ratio < 1 ? -fromOne(low) : fromOne(high) || 1);
   const intensity = areRatios ? ofRatio : scaleOf({ ends: [low, high], isLogarithmic }, [0, 1]);
   return {
     ends: [low, high].map(text),

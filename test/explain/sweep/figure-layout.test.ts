@@ -75,4 +75,11 @@ describe('a figure of three axes', () => {
     };
     expect([huesOf(1.1, 2), huesOf(0.2, 0.9), huesOf(0.9, 1.1)]).toEqual([1, 1, 2]);
   });
+
+  test('colours speed-ups on a log scale with --log y', () => {
+    const figure = sweepRatioFigure({ ...SWEEP, layout: { heatMap: true, log: 'y' } }) as HeatMapSpec;
+    const tiles = [0.01, 0.1, 10, 100].map((mean, column) => ({ mean, column, row: 0 }));
+    // 0.1 and 10 each lie halfway between 1 and an end of the scale.
+    expect(figureSvg({ ...figure, maps: [{ title: '', tiles }] }).match(/fill-opacity="0\.54"/g)).toHaveLength(2);
+  });
 });
