@@ -14,7 +14,6 @@ cluster:
   disk: memory
   shared-cores: 2
   cpu: { speed: 2.6 } # a small read takes as long as it did on that machine
-  client-cpu: { speed: 2.6 }
 
 network:
   base-latency: 10us # loopback
