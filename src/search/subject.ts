@@ -41,6 +41,8 @@ export interface CheckRunOptions {
   readonly only?: string | undefined;
   /** The properties that the user does not want checked. A run that cannot go on after violating one just ends. */
   readonly waived?: readonly string[] | undefined;
+  /** Whether a run of the core has to recover even from a state that is excused, which shows whether the excuse is needed. */
+  readonly ignoresExcuses?: boolean;
   /** The features that the Raft implementation lacks. A run of the core skips the steps that need them. */
   readonly lacks?: readonly FeatureName[] | undefined;
   /** Whether `startRaft` is another implementation than etcd-io/raft. */

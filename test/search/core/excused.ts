@@ -1,5 +1,3 @@
-import { vi } from 'vitest';
-import * as excuses from '../../../src/search/core/excuses.js';
 import { runCoreSchedule } from '../../../src/search/core/run.js';
 import type { CoreSchedule } from '../../../src/search/core/schedule.js';
 import type { CheckRunOptions } from '../../../src/search/subject.js';
@@ -10,10 +8,5 @@ export const EXCUSED = storedCases<{ name: string; schedule: CoreSchedule }>('co
 
 /** Whether the cluster fails to recover if it gets all the rounds of healing. */
 export function isStuckWithoutExcuse(schedule: CoreSchedule, options: CheckRunOptions = {}): boolean {
-  const spy = vi.spyOn(excuses, 'isExcused').mockReturnValue(false);
-  try {
-    return runCoreSchedule(schedule, options).violation !== undefined;
-  } finally {
-    spy.mockRestore();
-  }
+  return runCoreSchedule(schedule, { ...options, ignoresExcuses: true }).violation !== undefined;
 }
