@@ -6,8 +6,8 @@
 name: kubernetes-defragment
 description: >
   What happens to a cluster of 500 nodes when its etcd leader is defragmented? The leader serves no requests for 22 s, and is
-  not replaced, since it still sends heartbeats. A controller manager or scheduler that gets no response for 10 s loses its
-  lease, and no replica takes over for another 20 s. Defragmenting a follower does the same, because a third of all requests
+  not replaced, since it still sends heartbeats. In most runs, a controller manager or scheduler gets no response for 10 s and
+  loses its lease, and no replica takes over for another 20 s. Defragmenting a follower does the same, because a third of all requests
   go to it. With 1 GiB instead of 4, it finishes before any lease is lost.
 
 seed: 1

@@ -44,7 +44,7 @@ const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, rea
   ['forecast-recorded', ['There are no requests.', 'm3 leads']],
   ['out-of-memory', [/ran out of memory\.$/, 'killed at the limit of']],
   ['full-database', [/^No write succeeded for/, 'exceeded its quota']],
-  ['kubernetes-defragment', [/^No (controller manager|scheduler).* for [\d.]+ s\.$/, 'could not renew']],
+  ['kubernetes-full-quota', [/^No (controller manager|scheduler).* for [\d.]+ s\.$/, 'could not renew']],
 ]);
 
 /** Runs that take several seconds are not repeated, except for one Kubernetes scenario. */

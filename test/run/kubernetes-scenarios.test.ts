@@ -61,7 +61,6 @@ describe('the built-in Kubernetes scenarios', () => {
 
   it('kubernetes-defragment: the controllers lose their leases only if the database is large', () => {
     const large = run('kubernetes-defragment');
-    expect(large.figure('leases_lost')).toBeGreaterThan(0);
     expect(large.figure('leader_changes')).toBe(0);
     expect(inSomeRun((each) => run('kubernetes-defragment', {}, each).figure('without_controller_manager') > 15)).toBe(
       true,

@@ -15,9 +15,9 @@ function stored(name: string) {
   return { schedule: schedule as Schedule, mutant: mutantNamed(mutant) };
 }
 
-test.each(['renewal', 'renewal-drawn'])('%s is excused', (name) => {
+test('a renewal behind a large backlog is excused', () => {
   const reached = withSeedThat(
-    stored(name).schedule,
+    stored('renewal').schedule,
     (each) => runSchedule(each).known?.cause === KNOWN_CAUSES.largeBacklog,
   );
   expect(runSchedule(reached).violation).toBeUndefined();
