@@ -13,12 +13,12 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
-import { judgeValues, REPLICATIONS, ruleOf } from '../dist/analysis/verify/agreement.js';
-import { simulatedValues } from '../dist/analysis/verify/simulated.js';
-import { writeWhole } from '../dist/cli/output/whole-file.js';
-import { changed } from '../dist/scenario/change.js';
-import { inspectMachine } from '../dist/tools/verify/machine.js';
-import { planOf } from '../dist/tools/verify/plan.js';
+import { judgeValues, REPLICATIONS, ruleOf } from '../src/analysis/verify/agreement.ts';
+import { simulatedValues } from '../src/analysis/verify/simulated.ts';
+import { writeWhole } from '../src/cli/output/whole-file.ts';
+import { changed } from '../src/scenario/change.ts';
+import { inspectMachine } from '../src/tools/verify/machine.ts';
+import { planOf } from '../src/tools/verify/plan.ts';
 
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 /** An inconclusive trial is repeated once. */

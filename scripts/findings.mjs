@@ -8,10 +8,10 @@
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { until } from '../dist/tools/verify/real/clock.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { findProgram, isExecutable, Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { until } from '../src/tools/verify/real/clock.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { findProgram, isExecutable, Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 import { FINDINGS } from './findings/trials.mjs';
 
 const MAX_TRIALS = 60;

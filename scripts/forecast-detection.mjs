@@ -7,12 +7,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
-import { version } from '../dist/cli/package-info.js';
-import { loadModel, shippedModels } from '../dist/host/files/models.js';
-import { classify } from '../dist/model/forecast/classifier.js';
-import { isDelayed } from '../dist/model/forecast/features.js';
-import { runScenario } from '../dist/run/run.js';
-import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
+import { version } from '../src/cli/package-info.ts';
+import { loadModel, shippedModels } from '../src/host/files/models.ts';
+import { classify } from '../src/model/forecast/classifier.ts';
+import { isDelayed } from '../src/model/forecast/features.ts';
+import { runScenario } from '../src/run/run.ts';
+import { InvalidScenario, parseScenario } from '../src/scenario/index.ts';
 import { recordPerLine } from './record-per-line.mjs';
 
 const METHOD = {

@@ -11,8 +11,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { stringify } from 'csv-stringify/sync';
 import { stringify as toYaml } from 'yaml';
-import { Streams } from '../dist/engine/index.js';
-import * as ownLibrary from '../dist/index.js';
+import { Streams } from '../src/engine/index.ts';
+import * as ownLibrary from '../src/index.ts';
 import { drawCase, scoreCase } from './leader-choice/cases.mjs';
 
 /** The rule was developed on the first set. The second was drawn and scored only after the rule was final. */

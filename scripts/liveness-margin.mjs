@@ -8,11 +8,11 @@
 // The exit code is 1 if any run has a violation.
 
 import { parseArgs } from 'node:util';
-import { Stream } from '../dist/engine/index.js';
-import { drawSchedule } from '../dist/search/members/random-schedule.js';
-import { runSchedule } from '../dist/search/members/run.js';
-import { hasFault } from '../dist/search/members/schedule.js';
-import { LONGER_LIMIT_FACTOR } from '../dist/search/slow-recovery.js';
+import { Stream } from '../src/engine/index.ts';
+import { drawSchedule } from '../src/search/members/random-schedule.ts';
+import { runSchedule } from '../src/search/members/run.ts';
+import { hasFault } from '../src/search/members/schedule.ts';
+import { LONGER_LIMIT_FACTOR } from '../src/search/slow-recovery.ts';
 
 const DELAYS_MS = [50, 90, 150, 300];
 

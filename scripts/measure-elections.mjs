@@ -5,10 +5,10 @@
 // with 330 such kills (scenarios/reproduce/measured/leader-kill-elections.csv).
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nowUs, until } from '../dist/tools/verify/real/clock.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { nowUs, until } from '../src/tools/verify/real/clock.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 const PUTS_EVERY_MS = 50;
 

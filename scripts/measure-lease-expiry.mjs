@@ -8,10 +8,10 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { max, median } from 'd3-array';
 import { parse } from 'yaml';
-import { openConnection, openStream, send } from '../dist/tools/verify/real/etcd-grpc.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { openConnection, openStream, send } from '../src/tools/verify/real/etcd-grpc.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 const VALUE = 'v'.repeat(256);
 /** The members' first leases and elections are over after this time. */

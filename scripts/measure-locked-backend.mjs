@@ -6,11 +6,11 @@
 
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../dist/tools/verify/real/clock.js';
-import { openConnection, openStream } from '../dist/tools/verify/real/etcd-grpc.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { freePorts, Processes, signalAndWait } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { until } from '../src/tools/verify/real/clock.ts';
+import { openConnection, openStream } from '../src/tools/verify/real/etcd-grpc.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { freePorts, Processes, signalAndWait } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 const LOCKED_MS = 2000;
 /** A call is sent this long after the defragmentation was requested. */

@@ -4,10 +4,10 @@
 // The script needs strace and a build, and listens on 127.0.0.1 only.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../dist/tools/verify/real/clock.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { until } from '../src/tools/verify/real/clock.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 const TRIALS = 3;
 

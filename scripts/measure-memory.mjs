@@ -8,11 +8,11 @@
 import { readFileSync, statSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { join, resolve } from 'node:path';
-import { until } from '../dist/tools/verify/real/clock.js';
-import { encoded } from '../dist/tools/verify/real/etcd-grpc.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { until } from '../src/tools/verify/real/clock.ts';
+import { encoded } from '../src/tools/verify/real/etcd-grpc.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 const LISTS = 3;
 const PUTS_PER_TXN = 100;

@@ -39,7 +39,7 @@ const session = new Session();
 session.connect();
 await session.post('Profiler.enable');
 await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-const { explore } = await import('../dist/search/explore.js');
+const { explore } = await import('../src/search/explore.ts');
 console.error('searching; the default takes a few minutes');
 const { found } = await explore({ seed, runs: runs && Number(runs), coreRuns: coreRuns && Number(coreRuns) });
 if (found !== undefined) {

@@ -11,10 +11,10 @@ import { basename, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'csv-stringify/sync';
 import protobuf from 'protobufjs';
-import { ControlPlane } from '../dist/tools/verify/real/control-plane.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { ControlPlane } from '../src/tools/verify/real/control-plane.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 /** The relay holds each call for this long, so that the times show which requests wait for each other. */
 const DELAY_MS = 40;

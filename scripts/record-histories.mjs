@@ -10,14 +10,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { Streams } from '../dist/engine/index.js';
-import { isMutation } from '../dist/model/api/index.js';
-import { fillIn } from '../dist/search/members/call.js';
-import { Grammar } from '../dist/search/members/grammar.js';
-import { callOf, eventOf, openConnection, openStream, outcomeOf, send } from '../dist/tools/verify/real/etcd-grpc.js';
-import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { Streams } from '../src/engine/index.ts';
+import { isMutation } from '../src/model/api/index.ts';
+import { fillIn } from '../src/search/members/call.ts';
+import { Grammar } from '../src/search/members/grammar.ts';
+import { callOf, eventOf, openConnection, openStream, outcomeOf, send } from '../src/tools/verify/real/etcd-grpc.ts';
+import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 const CLIENTS = 6;
 const TIMEOUT_MS = 400;
@@ -37,7 +37,7 @@ class Recording {
   /** The values of the placeholders in calls. */
   known = { current: 1, compacted: 1, deleted: 1, written: 1, lease: 0, olderLease: 0, leasedKey: 'k0', value: '' };
 
-  /** @param {import('../dist/tools/verify/real/etcd-cluster.js').RealCluster} cluster */
+  /** @param {import('../src/tools/verify/real/etcd-cluster.ts').RealCluster} cluster */
   constructor(cluster, draws) {
     this.cluster = cluster;
     this.draws = draws;

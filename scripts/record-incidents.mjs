@@ -12,14 +12,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
-import { parseScenario } from '../dist/scenario/index.js';
-import { RealCluster } from '../dist/tools/verify/real/etcd-cluster.js';
-import { openConnection, send } from '../dist/tools/verify/real/etcd-grpc.js';
-import { REAL_FAULTS } from '../dist/tools/verify/real/faults.js';
-import { topologyOf } from '../dist/tools/verify/real/links.js';
-import { Namespaces, UNSHARE } from '../dist/tools/verify/real/namespaces.js';
-import { Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { parseScenario } from '../src/scenario/index.ts';
+import { RealCluster } from '../src/tools/verify/real/etcd-cluster.ts';
+import { openConnection, send } from '../src/tools/verify/real/etcd-grpc.ts';
+import { REAL_FAULTS } from '../src/tools/verify/real/faults.ts';
+import { topologyOf } from '../src/tools/verify/real/links.ts';
+import { Namespaces, UNSHARE } from '../src/tools/verify/real/namespaces.ts';
+import { Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
 
 /**
  * Each fault is [kind, target, start, length], in seconds. The target 0 is the first leader, and the others follow it. A fault without a

@@ -10,19 +10,19 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
-import { judgeValues, REPLICATIONS, ruleOf } from '../dist/analysis/verify/agreement.js';
-import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../dist/analysis/verify/allowance.js';
-import { isOfStream, seenOf, valuesOf } from '../dist/analysis/verify/observed.js';
-import { runAndObserve, simulatedBaseline, withoutFaults } from '../dist/analysis/verify/simulated.js';
-import { isStep, judgeSteps } from '../dist/analysis/verify/steps.js';
-import { writeWhole } from '../dist/cli/output/whole-file.js';
-import { baselineOf } from '../dist/run/impact/baseline.js';
-import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
-import { judgeTrial } from '../dist/tools/verify/comparison.js';
-import { isKubernetes } from '../dist/tools/verify/feasible.js';
-import { goProgramsOf, inspectMachine } from '../dist/tools/verify/machine.js';
-import { feasible, fittedTo } from '../dist/tools/verify/plan.js';
-import { startTrial } from '../dist/tools/verify/real/start-trial.js';
+import { judgeValues, REPLICATIONS, ruleOf } from '../src/analysis/verify/agreement.ts';
+import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../src/analysis/verify/allowance.ts';
+import { isOfStream, seenOf, valuesOf } from '../src/analysis/verify/observed.ts';
+import { runAndObserve, simulatedBaseline, withoutFaults } from '../src/analysis/verify/simulated.ts';
+import { isStep, judgeSteps } from '../src/analysis/verify/steps.ts';
+import { writeWhole } from '../src/cli/output/whole-file.ts';
+import { baselineOf } from '../src/run/impact/baseline.ts';
+import { InvalidScenario, parseScenario } from '../src/scenario/index.ts';
+import { judgeTrial } from '../src/tools/verify/comparison.ts';
+import { isKubernetes } from '../src/tools/verify/feasible.ts';
+import { goProgramsOf, inspectMachine } from '../src/tools/verify/machine.ts';
+import { feasible, fittedTo } from '../src/tools/verify/plan.ts';
+import { startTrial } from '../src/tools/verify/real/start-trial.ts';
 
 const { values: options, positionals } = parseArgs({
   options: { etcd: { type: 'string' }, driver: { type: 'string' }, proxy: { type: 'string' } },

@@ -1,7 +1,7 @@
 /* The entry point of the bundled command-line program. */
 
 import { enableCompileCache } from 'node:module';
-import { setV8Flags } from './cli/v8-flags.js';
+import { setV8Flags } from './cli/v8-flags.ts';
 
 setV8Flags();
 
@@ -14,7 +14,7 @@ process.stdout.on('error', () => {});
 process.stderr.on('error', () => {});
 
 // Everything else is loaded after the flags are set.
-void import('./commands.js')
+void import('./commands.ts')
   .then(({ etcdsim }) => etcdsim(process.argv.slice(2)))
   .then((exitCode) => {
     // Not process.exit: stdout may not be flushed yet.

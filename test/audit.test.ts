@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { range } from 'd3-array';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type Audit, auditDrills, auditVerdict, FAMILIES, failedSentences } from '../scripts/audit/audit.js';
-import { type Build, loadBuild } from '../scripts/audit/build.js';
-import { drawDrills } from '../scripts/audit/draw.js';
-import { PLANTED } from '../scripts/audit/planted.js';
+import { type Audit, auditDrills, auditVerdict, FAMILIES, failedSentences } from '../scripts/audit/audit.ts';
+import { type Build, loadBuild } from '../scripts/audit/build.ts';
+import { drawDrills } from '../scripts/audit/draw.ts';
+import { PLANTED } from '../scripts/audit/planted.ts';
 
 let build: Build;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { execFileSync } from './processes.js';
+import { execFileSync } from './processes.ts';
 
 type GoModule = 'balancer' | 'driver' | 'driver/raft' | 'driver/server';
 

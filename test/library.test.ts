@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { InvalidScenario, parseScenario, runScenario, runSweep, type SweepOptions } from '../src/index.js';
-import { emptyFolder } from './empty-folder.js';
+import { InvalidScenario, parseScenario, runScenario, runSweep, type SweepOptions } from '../src/index.ts';
+import { emptyFolder } from './empty-folder.ts';
 
 /*
  * The library as docs/guides/library.md describes it. test/package.test.ts runs the examples of that page.

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { RAW_MEASUREMENTS } from '../src/tools/reproduce/measurements.js';
+import { RAW_MEASUREMENTS } from '../src/tools/reproduce/measurements.ts';
 
 /** The path of a file or folder in measurements/. */
 export function measured(...path: readonly string[]): string {

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { pythonOutputs } from '../scripts/notebooks/python.mjs';
 // @ts-expect-error: a plain script
 import { codeCells, notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.mjs';
-import { emptyFolder } from './cli/invoke.js';
+import { emptyFolder } from './cli/invoke.ts';
 
 interface Output {
   readonly execution_count?: number;

@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { OPTIONAL_PROGRAMS, pathOf } from '../scripts/optional-programs.mjs';
-import { emptyFolder } from './empty-folder.js';
-import { execFile } from './processes.js';
+import { emptyFolder } from './empty-folder.ts';
+import { execFile } from './processes.ts';
 
 /*
  * Runs set-up/uses-programs.ts with the project's vitest configuration, on a machine with none of the optional programs and on one

@@ -2,21 +2,21 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { judgeHistory, readHistory } from '../src/checking/index.js';
-import { readModel } from '../src/model/forecast/read-model.js';
-import { traceRecords } from '../src/run/trace-records.js';
-import { parseScenario } from '../src/scenario/index.js';
-import { pastedHistogram, pastedProblem } from '../src/scenario/pasted-histogram.js';
-import { readCounterexample } from '../src/tools/check/index.js';
-import { samplesOf } from '../src/tools/forecast/samples.js';
-import { importCluster } from '../src/tools/import/imported.js';
-import { readText } from '../src/tools/import/sources/files.js';
-import { mergeResults } from '../src/tools/sweep/parts.js';
-import { readJournal } from '../src/tools/sweep/read-journal.js';
-import { fromCopy } from '../src/tools/sweep/scenario-copy.js';
-import { emptyFolder } from './cli/invoke.js';
-import { SEEDS } from './seeds.js';
-import { page } from './tools/import/pages.js';
+import { judgeHistory, readHistory } from '../src/checking/index.ts';
+import { readModel } from '../src/model/forecast/read-model.ts';
+import { traceRecords } from '../src/run/trace-records.ts';
+import { parseScenario } from '../src/scenario/index.ts';
+import { pastedHistogram, pastedProblem } from '../src/scenario/pasted-histogram.ts';
+import { readCounterexample } from '../src/tools/check/index.ts';
+import { samplesOf } from '../src/tools/forecast/samples.ts';
+import { importCluster } from '../src/tools/import/imported.ts';
+import { readText } from '../src/tools/import/sources/files.ts';
+import { mergeResults } from '../src/tools/sweep/parts.ts';
+import { readJournal } from '../src/tools/sweep/read-journal.ts';
+import { fromCopy } from '../src/tools/sweep/scenario-copy.ts';
+import { emptyFolder } from './cli/invoke.ts';
+import { SEEDS } from './seeds.ts';
+import { page } from './tools/import/pages.ts';
 
 /* For any input, a parser returns a result or throws a user-facing error. It never crashes or hangs. */
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { execFile, execFileSync, killRemaining, spawn, spawnSync } from './processes.js';
+import { execFile, execFileSync, killRemaining, spawn, spawnSync } from './processes.ts';
 
 /** Never ends, and ignores SIGTERM. */
 const SPIN = `process.on('SIGTERM', () => {}); console.log('spinning'); for (;;);`;

@@ -2,8 +2,8 @@ import * as node from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { onTestFinished } from 'vitest';
-import { LONG_DEADLINE_MS } from './set-up/deadlines.js';
-import { checkTagFor } from './set-up/program-tags.js';
+import { LONG_DEADLINE_MS } from './set-up/deadlines.ts';
+import { checkTagFor } from './set-up/program-tags.ts';
 
 /*
  * `node:child_process` for tests. Every process has a deadline, which the option `timeout` changes, and none outlives its test file.

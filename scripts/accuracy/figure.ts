@@ -7,14 +7,14 @@
  * measurement that may have shaped the model) or `analytic` (a formula or another simulator).
  */
 
-import { agreementByRole, percentText } from '../../src/report/accuracy.js';
-import type { Axis } from '../../src/report/figures/axis.js';
-import { drawChart, type Panel, type Plot } from '../../src/report/figures/chart.js';
-import { COLORS } from '../../src/report/figures/colors.js';
-import { CARD, lineAt, SOFT } from '../../src/report/figures/figure-frame.js';
-import { circleAt, pointKey } from '../../src/report/figures/marks.js';
-import { pageSheet } from '../../src/report/figures/plot-frame.js';
-import type { ReproduceRow, Role } from '../../src/run/result.js';
+import { agreementByRole, percentText } from '../../src/report/accuracy.ts';
+import type { Axis } from '../../src/report/figures/axis.ts';
+import { drawChart, type Panel, type Plot } from '../../src/report/figures/chart.ts';
+import { COLORS } from '../../src/report/figures/colors.ts';
+import { CARD, lineAt, SOFT } from '../../src/report/figures/figure-frame.ts';
+import { circleAt, pointKey } from '../../src/report/figures/marks.ts';
+import { pageSheet } from '../../src/report/figures/plot-frame.ts';
+import type { ReproduceRow, Role } from '../../src/run/result.ts';
 
 const LOOKS: Readonly<Record<Role, { readonly color: string; readonly radius: number; readonly opacity: number }>> = {
   validation: { color: COLORS['member-2'].light, radius: 3.6, opacity: 1 },

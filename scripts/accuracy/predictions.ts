@@ -6,11 +6,11 @@
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import type { MetricVerdict } from '../../src/analysis/verify/agreement.js';
-import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../src/analysis/verify/observed.js';
-import { percentText } from '../../src/report/accuracy.js';
-import { median } from '../../src/run/statistics/statistics.js';
-import { RAW_MEASUREMENTS } from '../../src/tools/reproduce/measurements.js';
+import type { MetricVerdict } from '../../src/analysis/verify/agreement.ts';
+import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../src/analysis/verify/observed.ts';
+import { percentText } from '../../src/report/accuracy.ts';
+import { median } from '../../src/run/statistics/statistics.ts';
+import { RAW_MEASUREMENTS } from '../../src/tools/reproduce/measurements.ts';
 
 /** One metric of a trial. A value that was not measured, or not simulated, is null. */
 type Scored = Pick<MetricVerdict, 'metric' | 'outcome'> & Record<'measured' | 'simulated', number | null>;

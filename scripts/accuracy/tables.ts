@@ -8,12 +8,12 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { agreementByRole, rowText, valueText } from '../../src/report/accuracy.js';
-import type { SuiteResult } from '../../src/run/result.js';
-import { suites } from '../../src/tools/reproduce/index.js';
-import { findKnownMisses, knownMisses } from '../../src/tools/reproduce/known-misses.js';
-import { startUpTable } from '../../src/tools/reproduce/start-up.js';
-import { questionTable } from './predictions.js';
+import { agreementByRole, rowText, valueText } from '../../src/report/accuracy.ts';
+import type { SuiteResult } from '../../src/run/result.ts';
+import { suites } from '../../src/tools/reproduce/index.ts';
+import { findKnownMisses, knownMisses } from '../../src/tools/reproduce/known-misses.ts';
+import { startUpTable } from '../../src/tools/reproduce/start-up.ts';
+import { questionTable } from './predictions.ts';
 
 /** @param folder contains SUITE.json for every suite */
 export function accuracyIn(folder: string) {

@@ -7,16 +7,16 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { range } from 'd3-array';
-import type { Build } from './build.js';
-import { causeRules } from './cause-rules.js';
-import { type CellEvidence, comparisonRules } from './comparison-rules.js';
-import { DELAY, type DrawnComparison, drawComparison, drawDrills, drawScenario } from './draw.js';
-import { auditDrillTable, type DrillEvidence, drillRules } from './drill-rules.js';
-import type { Evidence } from './evidence.js';
-import { FaultNames } from './fault-names.js';
-import { type Context, observedRules } from './observed-rules.js';
-import { planRules } from './plan-rules.js';
-import { type AuditedSentence, auditText } from './rules.js';
+import type { Build } from './build.ts';
+import { causeRules } from './cause-rules.ts';
+import { type CellEvidence, comparisonRules } from './comparison-rules.ts';
+import { DELAY, type DrawnComparison, drawComparison, drawDrills, drawScenario } from './draw.ts';
+import { auditDrillTable, type DrillEvidence, drillRules } from './drill-rules.ts';
+import type { Evidence } from './evidence.ts';
+import { FaultNames } from './fault-names.ts';
+import { type Context, observedRules } from './observed-rules.ts';
+import { planRules } from './plan-rules.ts';
+import { type AuditedSentence, auditText } from './rules.ts';
 
 export interface Audit {
   /** What is needed to see the output again: a scenario file, and perhaps a command. */

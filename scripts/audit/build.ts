@@ -5,12 +5,12 @@
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type * as Commands from '../../src/commands.js';
-import type * as Library from '../../src/library.js';
-import type * as Tracking from '../../src/run/measuring/request-tracker.js';
-import type * as Running from '../../src/run/run.js';
-import type * as Timers from '../../src/run/timer-phase.js';
-import type { Evidence, Request } from './evidence.js';
+import type * as Commands from '../../src/commands.ts';
+import type * as Library from '../../src/library.ts';
+import type * as Tracking from '../../src/run/measuring/request-tracker.ts';
+import type * as Running from '../../src/run/run.ts';
+import type * as Timers from '../../src/run/timer-phase.ts';
+import type { Evidence, Request } from './evidence.ts';
 
 export type Settings = Library.Scenario['settings'];
 

@@ -5,7 +5,7 @@
  */
 
 import { mean, range } from 'd3-array';
-import type { Runs } from './build.js';
+import type { Runs } from './build.ts';
 import {
   amountIn,
   type Clause,
@@ -18,9 +18,9 @@ import {
   type NamedDamage,
   OUTAGE,
   UNANSWERED,
-} from './clauses.js';
-import { type Evidence, eventsOf, meanWait, type Span, sentIn, WHOLE_RUN, widened, writeGapsOf } from './evidence.js';
-import { actingSpanOf, type FaultNames } from './fault-names.js';
+} from './clauses.ts';
+import { type Evidence, eventsOf, meanWait, type Span, sentIn, WHOLE_RUN, widened, writeGapsOf } from './evidence.ts';
+import { actingSpanOf, type FaultNames } from './fault-names.ts';
 import {
   best,
   COUNT,
@@ -34,9 +34,9 @@ import {
   secondsIn,
   TRUE,
   worst,
-} from './grades.js';
-import type { Context } from './observed-rules.js';
-import type { Rule } from './rules.js';
+} from './grades.ts';
+import type { Context } from './observed-rules.ts';
+import type { Rule } from './rules.ts';
 
 /** A verdict tries at most this many seeds, from the run's own on. */
 const SEEDS = range(10);

@@ -25,7 +25,7 @@ import {
   WHOLE_RUN,
   waitsIn,
   widened,
-} from './evidence.js';
+} from './evidence.ts';
 import {
   type Bounds,
   COUNT,
@@ -37,7 +37,7 @@ import {
   REQUESTS,
   SPAN,
   secondsIn,
-} from './grades.js';
+} from './grades.ts';
 
 export interface Quantity {
   readonly name: string;

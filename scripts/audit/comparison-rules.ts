@@ -4,9 +4,9 @@
  */
 
 import { deviation, max, mean, min, quantile } from 'd3-array';
-import { type Evidence, failedOf, latencyOf, measuredOf, unansweredOf } from './evidence.js';
-import { type Bounds, best, COUNT, type Grade, holds, isCount, isNear, rounded, TRUE, worst } from './grades.js';
-import type { Rule } from './rules.js';
+import { type Evidence, failedOf, latencyOf, measuredOf, unansweredOf } from './evidence.ts';
+import { type Bounds, best, COUNT, type Grade, holds, isCount, isNear, rounded, TRUE, worst } from './grades.ts';
+import type { Rule } from './rules.ts';
 
 export interface CellEvidence {
   /** How sentences name its value of the compared axis: `pick leader`. */

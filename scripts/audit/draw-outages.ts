@@ -4,7 +4,7 @@
  */
 
 import { range } from 'd3-array';
-import { type Draw, drawFor } from './draw.js';
+import { type Draw, drawFor } from './draw.ts';
 
 /** What the probe has to know about the workload's writers, in order to write as they do. */
 export interface Writers {

@@ -15,7 +15,7 @@ import {
   meanWait,
   unansweredOf,
   writeGapsOf,
-} from './evidence.js';
+} from './evidence.ts';
 import {
   type Bounds,
   COUNT,
@@ -29,9 +29,9 @@ import {
   rounded,
   TRUE,
   worst,
-} from './grades.js';
-import { stuckRequestGrade } from './observed-rules.js';
-import type { AuditedSentence, Rule } from './rules.js';
+} from './grades.ts';
+import { stuckRequestGrade } from './observed-rules.ts';
+import type { AuditedSentence, Rule } from './rules.ts';
 
 /** A drill injects its failure after this many seconds. */
 const INJECTION = 4;

@@ -5,7 +5,7 @@
  */
 
 import { max, mean, min, pairs } from 'd3-array';
-import type { Bounds } from './grades.js';
+import type { Bounds } from './grades.ts';
 
 export interface Request {
   readonly sent: number;

@@ -3,8 +3,8 @@
  * The auditor recognises it by that time, so the drawn scenarios never have two faults at once.
  */
 
-import type { Runs } from './build.js';
-import { type Evidence, eventsOf, ROUNDING, type Span } from './evidence.js';
+import type { Runs } from './build.ts';
+import { type Evidence, eventsOf, ROUNDING, type Span } from './evidence.ts';
 
 /** When a fault acted in a run. It lasts to the end of the run if no event ends it. */
 export function actingSpanOf(run: Evidence, fault: number): Span | undefined {

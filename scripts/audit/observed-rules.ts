@@ -1,7 +1,7 @@
 /* The rules for the first paragraph of a verdict, which says what was observed in one run. */
 
 import { max, mean, min, quantile, sum } from 'd3-array';
-import type { Runs } from './build.js';
+import type { Runs } from './build.ts';
 import {
   absencesOf,
   type Evidence,
@@ -24,7 +24,7 @@ import {
   WHOLE_RUN,
   widened,
   writeGapsOf,
-} from './evidence.js';
+} from './evidence.ts';
 import {
   type Bounds,
   best,
@@ -42,8 +42,8 @@ import {
   secondsIn,
   TRUE,
   worst,
-} from './grades.js';
-import type { Rule } from './rules.js';
+} from './grades.ts';
+import type { Rule } from './rules.ts';
 
 /** What earlier sentences of a verdict have said, to which later ones refer. */
 export interface Context {

@@ -3,8 +3,8 @@
  * with the faults up to it, and one with only the earlier faults.
  */
 
-import type { Runs } from './build.js';
-import { amountIn, type Clause, clausesIn, FAILED, figureOf, isAmount, OUTAGE, UNANSWERED } from './clauses.js';
+import type { Runs } from './build.ts';
+import { amountIn, type Clause, clausesIn, FAILED, figureOf, isAmount, OUTAGE, UNANSWERED } from './clauses.ts';
 import {
   type Evidence,
   failedOf,
@@ -14,10 +14,10 @@ import {
   sentIn,
   WHOLE_RUN,
   writeGapsOf,
-} from './evidence.js';
-import type { FaultNames } from './fault-names.js';
-import { best, COUNT, countIn, type Grade, holds, isCount, isNear, TRUE, worst } from './grades.js';
-import type { Rule } from './rules.js';
+} from './evidence.ts';
+import type { FaultNames } from './fault-names.ts';
+import { best, COUNT, countIn, type Grade, holds, isCount, isNear, TRUE, worst } from './grades.ts';
+import type { Rule } from './rules.ts';
 
 const UNKNOWN_FAULT: Grade = { result: 'false', note: 'no fault fits that name and time' };
 

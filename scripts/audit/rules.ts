@@ -3,7 +3,7 @@
  * claims. A sentence that no rule matches is `unchecked`, unless it is on the list of advice.
  */
 
-import type { Grade } from './grades.js';
+import type { Grade } from './grades.ts';
 
 /** The check gets the pattern's groups; one that did not take part is empty. It returns undefined if it cannot read a part of them. */
 export type Rule = readonly [pattern: string, check: (...groups: string[]) => Grade | undefined];

@@ -9,12 +9,12 @@
  */
 
 import { pairs } from 'd3-array';
-import type { Request } from '../../src/model/api/index.js';
-import type { Cluster } from '../../src/run/cluster.js';
-import type { RunResult, runScenario } from '../../src/run/index.js';
-import type { RequestTracker, TrackedRequest } from '../../src/run/measuring/request-tracker.js';
-import type { parseScenario } from '../../src/scenario/index.js';
-import type { OutageCase, Writers } from './draw-outages.js';
+import type { Request } from '../../src/model/api/index.ts';
+import type { Cluster } from '../../src/run/cluster.ts';
+import type { RunResult, runScenario } from '../../src/run/index.ts';
+import type { RequestTracker, TrackedRequest } from '../../src/run/measuring/request-tracker.ts';
+import type { parseScenario } from '../../src/scenario/index.ts';
+import type { OutageCase, Writers } from './draw-outages.ts';
 
 /** The parts of the build under test, which may be that of an earlier release. */
 export interface Simulation {

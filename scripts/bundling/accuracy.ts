@@ -1,10 +1,10 @@
-import type { Accuracy } from '../../src/page/accuracy/accuracy.js';
-import { AGREEMENT_HEAD, agreementCells, ROLES } from '../../src/report/accuracy.js';
-import { NARROW } from '../../src/report/figures/plot-frame.js';
-import { conclusion, startUpCells } from '../../src/tools/reproduce/start-up.js';
-import { accuracyFigure } from '../accuracy/figure.js';
-import { QUESTION_LEGEND } from '../accuracy/predictions.js';
-import { accuracyIn } from '../accuracy/tables.js';
+import type { Accuracy } from '../../src/page/accuracy/accuracy.ts';
+import { AGREEMENT_HEAD, agreementCells, ROLES } from '../../src/report/accuracy.ts';
+import { NARROW } from '../../src/report/figures/plot-frame.ts';
+import { conclusion, startUpCells } from '../../src/tools/reproduce/start-up.ts';
+import { accuracyFigure } from '../accuracy/figure.ts';
+import { QUESTION_LEGEND } from '../accuracy/predictions.ts';
+import { accuracyIn } from '../accuracy/tables.ts';
 
 /** The content of the playground's accuracy view. @param folder contains the stored results of all suites */
 export function accuracyView(folder: string): Accuracy {

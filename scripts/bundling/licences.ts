@@ -1,6 +1,6 @@
 import type { Plugin, Rolldown } from 'vite';
-import { escapeXml } from '../../src/report/figures/figure-frame.js';
-import { type Notice, noticesFor } from './notices.js';
+import { escapeXml } from '../../src/report/figures/figure-frame.ts';
+import { type Notice, noticesFor } from './notices.ts';
 
 /* Puts the licences of everything that is bundled into the program and into the playground. */
 

@@ -3,7 +3,7 @@
  * report can say what a group of scenarios has in common.
  */
 
-import { Streams } from '../../dist/engine/index.js';
+import { Streams } from '../../src/engine/index.ts';
 
 /** @param name seeds all random choices */
 export function choicesFor(name) {

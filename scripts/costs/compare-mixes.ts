@@ -26,7 +26,7 @@ import {
 } from './mixes.ts';
 
 /** The built library. Its types are those of the sources, since the type check needs no build. */
-const { parseScenario, runScenario }: typeof import('../../src/index.js') = createRequire(import.meta.url)('etcdsim');
+const { parseScenario, runScenario }: typeof import('../../src/index.ts') = createRequire(import.meta.url)('etcdsim');
 
 const FILE = join(import.meta.dirname, '../../measurements/costs/mixes.json');
 

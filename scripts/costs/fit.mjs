@@ -8,10 +8,10 @@
 
 import { readFileSync } from 'node:fs';
 import { sum } from 'd3-array';
-import { CPU_COSTS } from '../../dist/scenario/cluster.js';
-import { parseScenario } from '../../dist/scenario/index.js';
-import { cpuPerOperation } from '../../dist/tools/reproduce/cost-trials.js';
-import { measurements, RAW_MEASUREMENTS } from '../../dist/tools/reproduce/measurements.js';
+import { CPU_COSTS } from '../../src/scenario/cluster.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { cpuPerOperation } from '../../src/tools/reproduce/cost-trials.ts';
+import { measurements, RAW_MEASUREMENTS } from '../../src/tools/reproduce/measurements.ts';
 
 /** CPU time cannot tell `byte` from `send-byte`, so these two are fitted together. */
 const FITTED = [

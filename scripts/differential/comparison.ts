@@ -5,12 +5,12 @@
  * A *recording* is a sequence with the responses of real members. It is compared like real members, but needs no server.
  */
 
-import type { MemberOverrides } from '../../src/model/etcd/index.js';
-import { type ComparedStep, type FieldDifference, INTENDED_DIFFERENCES } from './intended.js';
-import { shifted } from './offsets.js';
-import { Placeholders } from './placeholders.js';
-import { SimulatedSide } from './simulated-side.js';
-import type { Observation, Reference, Sequence } from './step.js';
+import type { MemberOverrides } from '../../src/model/etcd/index.ts';
+import { type ComparedStep, type FieldDifference, INTENDED_DIFFERENCES } from './intended.ts';
+import { shifted } from './offsets.ts';
+import { Placeholders } from './placeholders.ts';
+import { SimulatedSide } from './simulated-side.ts';
+import type { Observation, Reference, Sequence } from './step.ts';
 
 /** The first step of a sequence at which the sides differ in a way that is not intended. */
 export interface Difference {

@@ -3,8 +3,8 @@
  * and the table in docs/reference/accuracy.md is generated from this list.
  */
 
-import { ALL_KEYS_END, ETCD_ERRORS, type TxnOperation } from '../../src/model/api/index.js';
-import { type FilledStep, isAtLeast37, type Observation } from './step.js';
+import { ALL_KEYS_END, ETCD_ERRORS, type TxnOperation } from '../../src/model/api/index.ts';
+import { type FilledStep, isAtLeast37, type Observation } from './step.ts';
 
 /** One field in which the two observations of a step differ. A side that lacks the field has `undefined`. */
 export interface FieldDifference {

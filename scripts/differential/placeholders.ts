@@ -3,9 +3,9 @@
  * A sequence keeps its placeholders, so it still makes sense when the shrinker has taken steps out of it.
  */
 
-import { type CallTemplate, fillIn, type PlaceholderName } from '../../src/search/members/call.js';
-import { VALUE_BYTES } from '../../src/search/members/grammar.js';
-import { FIRST_MEMBERS, type FilledStep, type Observation, type SequenceStep } from './step.js';
+import { type CallTemplate, fillIn, type PlaceholderName } from '../../src/search/members/call.ts';
+import { VALUE_BYTES } from '../../src/search/members/grammar.ts';
+import { FIRST_MEMBERS, type FilledStep, type Observation, type SequenceStep } from './step.ts';
 
 /** Far from the ids that a simulated member chooses. */
 const FIRST_LEASE_ID = 1_000_001;

@@ -5,16 +5,16 @@
  */
 
 import type { Client } from '@grpc/grpc-js';
-import type { ErrorResponse } from '../../src/model/api/index.js';
-import type { MembershipChange } from '../../src/model/etcd/index.js';
-import { resolve } from '../../src/scenario/resolve.js';
-import { readSections } from '../../src/scenario/schema.js';
-import { nowUs, sleepUntil, TrialFailed, until } from '../../src/tools/verify/real/clock.js';
-import { LONG_CONNECTED_US, RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.js';
-import { type Method, openConnection, type Reply, send } from '../../src/tools/verify/real/etcd-grpc.js';
-import type { RealNetwork } from '../../src/tools/verify/real/links.js';
-import { freePorts, type Processes } from '../../src/tools/verify/real/processes.js';
-import { FIRST_MEMBERS, type MemberList, raftSettingsOf, type Sequence, SPARE_MEMBERS } from './step.js';
+import type { ErrorResponse } from '../../src/model/api/index.ts';
+import type { MembershipChange } from '../../src/model/etcd/index.ts';
+import { resolve } from '../../src/scenario/resolve.ts';
+import { readSections } from '../../src/scenario/schema.ts';
+import { nowUs, sleepUntil, TrialFailed, until } from '../../src/tools/verify/real/clock.ts';
+import { LONG_CONNECTED_US, RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
+import { type Method, openConnection, type Reply, send } from '../../src/tools/verify/real/etcd-grpc.ts';
+import type { RealNetwork } from '../../src/tools/verify/real/links.ts';
+import { freePorts, type Processes } from '../../src/tools/verify/real/processes.ts';
+import { FIRST_MEMBERS, type MemberList, raftSettingsOf, type Sequence, SPARE_MEMBERS } from './step.ts';
 
 export const CALL_TIMEOUT_US = 20_000_000;
 /** An id that no member has. */

@@ -8,8 +8,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServiceError } from '@grpc/grpc-js';
-import { ALL_KEYS_END, type ErrorResponse, isMutation, type Outcome, type Request } from '../../src/model/api/index.js';
-import { nowUs, TrialFailed, until } from '../../src/tools/verify/real/clock.js';
+import { ALL_KEYS_END, type ErrorResponse, isMutation, type Outcome, type Request } from '../../src/model/api/index.ts';
+import { nowUs, TrialFailed, until } from '../../src/tools/verify/real/clock.ts';
 import {
   callOf,
   errorOf,
@@ -17,11 +17,11 @@ import {
   outcomeOf,
   type Reply,
   streamRange,
-} from '../../src/tools/verify/real/etcd-grpc.js';
-import type { Processes } from '../../src/tools/verify/real/processes.js';
-import { shifted } from './offsets.js';
-import { CALL_TIMEOUT_US, RealMembers } from './real-members.js';
-import { MARKER_KEY, RealWatches } from './real-watches.js';
+} from '../../src/tools/verify/real/etcd-grpc.ts';
+import type { Processes } from '../../src/tools/verify/real/processes.ts';
+import { shifted } from './offsets.ts';
+import { CALL_TIMEOUT_US, RealMembers } from './real-members.ts';
+import { MARKER_KEY, RealWatches } from './real-watches.ts';
 import {
   FIRST_MEMBERS,
   type FilledStep,
@@ -29,7 +29,7 @@ import {
   type Observation,
   type Reference,
   type Sequence,
-} from './step.js';
+} from './step.ts';
 
 /** After this long without the expected watch responses, the members are asked whether they have sent everything. */
 const SHORTCUT_US = 300_000;

@@ -8,9 +8,9 @@
  */
 
 import type { Client, ServiceError } from '@grpc/grpc-js';
-import type { ErrorResponse, WatchRequest, WatchResponse } from '../../src/model/api/index.js';
-import { TrialFailed } from '../../src/tools/verify/real/clock.js';
-import { errorOf, eventOf, headerOf, openStream, type Reply } from '../../src/tools/verify/real/etcd-grpc.js';
+import type { ErrorResponse, WatchRequest, WatchResponse } from '../../src/model/api/index.ts';
+import { TrialFailed } from '../../src/tools/verify/real/clock.ts';
+import { errorOf, eventOf, headerOf, openStream, type Reply } from '../../src/tools/verify/real/etcd-grpc.ts';
 
 /** Written once before each sequence. It sorts before all keys that sequences use. */
 export const MARKER_KEY = 'a';

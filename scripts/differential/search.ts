@@ -5,17 +5,17 @@
  * counts only if new members reproduce it. Otherwise it is reported as a *disturbance*.
  */
 
-import { TrialFailed } from '../../src/tools/verify/real/clock.js';
+import { TrialFailed } from '../../src/tools/verify/real/clock.ts';
 import {
   type ComparisonOptions,
   compareSequence,
   type Difference,
   describeDifference,
   type SequenceResult,
-} from './comparison.js';
-import { randomSequence, THEMES, type Theme } from './random-sequence.js';
-import type { RealSide } from './real-side.js';
-import { isAtLeast37, type Sequence } from './step.js';
+} from './comparison.ts';
+import { randomSequence, THEMES, type Theme } from './random-sequence.ts';
+import type { RealSide } from './real-side.ts';
+import { isAtLeast37, type Sequence } from './step.ts';
 
 const MANY_CALLS = Array<Theme>(12).fill('calls');
 /** The themes of a search repeat in this order. Themes that need new members are adjacent. */

@@ -4,7 +4,7 @@
  * It sends gRPC's frames itself. The simulated client would retry calls and resume watches, and so hide the server's responses.
  */
 
-import { invariant } from '../../src/engine/index.js';
+import { invariant } from '../../src/engine/index.ts';
 import {
   type ClientFrame,
   clientFrameBytes,
@@ -13,12 +13,12 @@ import {
   type Request,
   type ServerFrame,
   type WatchRequest,
-} from '../../src/model/api/index.js';
-import { type Member, type MemberOverrides, type MembershipChange, refusedChange } from '../../src/model/etcd/index.js';
-import type { ConnectionEnd } from '../../src/model/network/types.js';
-import { Cluster } from '../../src/run/cluster.js';
-import { resolve } from '../../src/scenario/resolve.js';
-import { readSections } from '../../src/scenario/schema.js';
+} from '../../src/model/api/index.ts';
+import { type Member, type MemberOverrides, type MembershipChange, refusedChange } from '../../src/model/etcd/index.ts';
+import type { ConnectionEnd } from '../../src/model/network/types.ts';
+import { Cluster } from '../../src/run/cluster.ts';
+import { resolve } from '../../src/scenario/resolve.ts';
+import { readSections } from '../../src/scenario/schema.ts';
 import {
   FIRST_MEMBERS,
   type FilledStep,
@@ -27,7 +27,7 @@ import {
   raftSettingsOf,
   type Sequence,
   SPARE_MEMBERS,
-} from './step.js';
+} from './step.ts';
 
 /** After this long, members that have applied a write have notified their watchers. */
 const SETTLE_US = 5000;

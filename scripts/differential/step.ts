@@ -6,9 +6,9 @@
  * cluster settle, and returns an *observation*: the response, and what the watches have received meanwhile.
  */
 
-import type { ErrorResponse, Outcome, Request, WatchRequest, WatchResponse } from '../../src/model/api/index.js';
-import type { MembershipChange } from '../../src/model/etcd/index.js';
-import type { CallTemplate } from '../../src/search/members/call.js';
+import type { ErrorResponse, Outcome, Request, WatchRequest, WatchResponse } from '../../src/model/api/index.ts';
+import type { MembershipChange } from '../../src/model/etcd/index.ts';
+import type { CallTemplate } from '../../src/search/members/call.ts';
 
 /** The cluster begins with these members, and the first of them leads. */
 export const FIRST_MEMBERS = ['m1', 'm2', 'm3'] as const;

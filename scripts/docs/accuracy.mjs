@@ -13,8 +13,8 @@ async function load(name) {
 }
 
 const accuracy = async () => (await load('tables')).accuracyIn(FOLDER);
-const texts = () => import('../../dist/report/accuracy.js');
-const startUps = () => import('../../dist/tools/reproduce/start-up.js');
+const texts = () => import('../../src/report/accuracy.ts');
+const startUps = () => import('../../src/tools/reproduce/start-up.ts');
 
 export async function accuracyChart() {
   const { accuracyFigure } = await load('figure');
@@ -108,14 +108,14 @@ export async function suiteTable() {
 
 /** The sources of the published measurements. */
 export async function suiteReferences() {
-  const { suites } = await import('../../dist/tools/reproduce/index.js');
+  const { suites } = await import('../../src/tools/reproduce/index.ts');
   const published = suites.filter(({ reference }) => reference !== undefined);
   return published.map(({ name, reference }) => `- \`${name}\`: ${reference}`).join('\n');
 }
 
 /** Compares published reports about real clusters with the simulation. */
 export async function publishedTable() {
-  const { reports } = await import('../../dist/tools/reproduce/suites/published.js');
+  const { reports } = await import('../../src/tools/reproduce/suites/published.ts');
   const { valueText } = await texts();
   const { rows } = readJson('reproduce/published.json');
   return markdownTable(

@@ -1,7 +1,7 @@
 // How many bugs `etcdsim check` finds, from results/seeded-bugs/ and results/check-power/.
 
 import { readFileSync } from 'node:fs';
-import { mutants } from '../../dist/checking/mutants/index.js';
+import { mutants } from '../../src/checking/mutants/index.ts';
 import { KNOWN_LOSSES } from '../mutation/known-losses.mjs';
 import { markdownTable, versionOf } from './results.mjs';
 

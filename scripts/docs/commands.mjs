@@ -7,7 +7,7 @@ const SHARED_BY = 2;
 
 /** Every command and subcommand, in the order of the help. */
 export async function allCommands() {
-  const { commands } = await import('../../dist/commands.js');
+  const { commands } = await import('../../src/commands.ts');
   const below = (parent) => parent.commands.flatMap((command) => [command, ...below(command)]);
   return below(commands({}));
 }

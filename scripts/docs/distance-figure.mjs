@@ -6,7 +6,7 @@ const LONGEST_MS = 200;
 
 /** Plots API call latency by RTT between members, with a ring at each vendor's limit. */
 export async function distanceFigure() {
-  const { figureSvg } = await import('../../dist/report/figures/figure.js');
+  const { figureSvg } = await import('../../src/report/figures/figure.ts');
   const points = outcomesOf('round-trip-time')
     .map(({ axes, figures }) => ({ x: 2 * inMs(axes['network.members.egress.delay']), ...figures }))
     .filter(({ x }) => x <= LONGEST_MS);

@@ -4,7 +4,7 @@ import { markdownTable } from './results.mjs';
 
 /** One line per metric. */
 export async function metricsTable() {
-  const { RUN_METRICS } = await import('../../dist/run/measuring/metrics.js');
+  const { RUN_METRICS } = await import('../../src/run/measuring/metrics.ts');
   return markdownTable(
     ['metric', 'unit', 'better', 'what it is'],
     RUN_METRICS.map(({ name, unit, better, isSpeed, help, sampled }) => [

@@ -1,6 +1,6 @@
 // How each incident in scenarios/incidents/ affects clients and metrics, from results/symptoms/.
 
-import { parseMetric } from '../../dist/run/measuring/metric-key.js';
+import { parseMetric } from '../../src/run/measuring/metric-key.ts';
 import { markdownTable, readJson } from './results.mjs';
 
 /** The incidents in the order of the page, and what the second cell of their sweep changes. */

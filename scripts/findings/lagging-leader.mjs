@@ -4,7 +4,7 @@
 // empty entry of `second` for its own, and answers renewals without the grant and the revocation that follow that entry.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../dist/tools/verify/real/clock.js';
+import { until } from '../../src/tools/verify/real/clock.ts';
 import { call, Lease } from './gateway.mjs';
 import { block, delay } from './links.mjs';
 

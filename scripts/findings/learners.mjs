@@ -1,7 +1,7 @@
 // Adds members to a real cluster, for the trials of scripts/findings.mjs.
 
 import { join } from 'node:path';
-import { freePorts, signalAndWait } from '../../dist/tools/verify/real/processes.js';
+import { freePorts, signalAndWait } from '../../src/tools/verify/real/processes.ts';
 import { call } from './gateway.mjs';
 
 /** A busy machine may take this long for a call. */

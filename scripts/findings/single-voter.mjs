@@ -4,7 +4,7 @@
 // misses its last commits. The survivor elects itself, and answers the waiting reads before it has committed an entry in its term.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../dist/tools/verify/real/clock.js';
+import { until } from '../../src/tools/verify/real/clock.ts';
 import { call } from './gateway.mjs';
 import { delay } from './links.mjs';
 

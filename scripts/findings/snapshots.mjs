@@ -2,7 +2,7 @@
 // `trials.mjs` lists them.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../dist/tools/verify/real/clock.js';
+import { until } from '../../src/tools/verify/real/clock.ts';
 import { call } from './gateway.mjs';
 import { addLearner, CALL_MS, HEALTHY_MS } from './learners.mjs';
 

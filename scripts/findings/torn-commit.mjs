@@ -6,7 +6,7 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../dist/tools/verify/real/clock.js';
+import { until } from '../../src/tools/verify/real/clock.ts';
 import { call } from './gateway.mjs';
 import { addLearner, CALL_MS, HEALTHY_MS } from './learners.mjs';
 

@@ -2,7 +2,7 @@
 // `before3_6` has further settings for older releases, and `extraFsyncMs` slows down every fsync. A trial that `needsStrace` does so itself.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../../dist/tools/verify/real/clock.js';
+import { until } from '../../src/tools/verify/real/clock.ts';
 import { call, Lease } from './gateway.mjs';
 import { renewAtLaggingLeader } from './lagging-leader.mjs';
 import { renewBehindBacklog } from './large-backlog.mjs';

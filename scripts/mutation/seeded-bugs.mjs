@@ -1,8 +1,8 @@
 // Records the run in which the default search of `etcdsim check` finds each built-in mutant. Needs a build, and takes about ten minutes.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { mutants } from '../../dist/checking/mutants/index.js';
-import { explore } from '../../dist/search/explore.js';
+import { mutants } from '../../src/checking/mutants/index.ts';
+import { explore } from '../../src/search/explore.ts';
 import { recordPerLine } from '../record-per-line.mjs';
 import { recordSources } from '../result-sources.mjs';
 import { MUTANTS } from './method.mjs';

@@ -2,9 +2,9 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nowUs } from '../../src/tools/verify/real/clock.js';
-import type { CommandLine } from '../../src/tools/verify/real/processes.js';
-import type { ApiCall } from './metrics.js';
+import { nowUs } from '../../src/tools/verify/real/clock.ts';
+import type { CommandLine } from '../../src/tools/verify/real/processes.ts';
+import type { ApiCall } from './metrics.ts';
 
 const POLICY = {
   apiVersion: 'audit.k8s.io/v1',

@@ -1,10 +1,10 @@
 /* Records Kubernetes' writes by watching one etcd member directly, so that the record depends on no API server. */
 
 import protobuf from 'protobufjs';
-import { nowUs } from '../../src/tools/verify/real/clock.js';
-import type { RealMember } from '../../src/tools/verify/real/etcd-cluster.js';
-import { encoded, openConnection } from '../../src/tools/verify/real/etcd-grpc.js';
-import type { ObjectFacts, Write } from './metrics.js';
+import { nowUs } from '../../src/tools/verify/real/clock.ts';
+import type { RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
+import { encoded, openConnection } from '../../src/tools/verify/real/etcd-grpc.ts';
+import type { ObjectFacts, Write } from './metrics.ts';
 
 /** Only the fields that the metrics need. Source of their numbers: etcd's rpc.proto, and the generated.proto files of k8s.io/api. */
 const { root } = protobuf.parse(`

@@ -4,8 +4,8 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import type { ControlPlane } from '../../src/tools/verify/real/control-plane.js';
-import type { Processes } from '../../src/tools/verify/real/processes.js';
+import type { ControlPlane } from '../../src/tools/verify/real/control-plane.ts';
+import type { Processes } from '../../src/tools/verify/real/processes.ts';
 
 /** Fixed ports are free, since a trial has a network of its own. */
 export const USERS_PORT = 6443;

@@ -4,8 +4,8 @@
  */
 
 import { greatest, median, pairs, rollups, sort } from 'd3-array';
-import type { DeploymentStatus } from '../../src/model/workload/kubernetes/object-state.js';
-import type { WorkloadOptions } from './scenario.js';
+import type { DeploymentStatus } from '../../src/model/workload/kubernetes/object-state.ts';
+import type { WorkloadOptions } from './scenario.ts';
 
 /** What the metrics need to know about a pod, a node or a Deployment. */
 export interface ObjectFacts {

@@ -3,12 +3,12 @@
 import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { range } from 'd3-array';
-import { nodeName } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
-import { KUBELET } from '../../src/model/workload/kubernetes/timing.js';
-import type { ControlPlane } from '../../src/tools/verify/real/control-plane.js';
-import type { Processes } from '../../src/tools/verify/real/processes.js';
-import { ContainerRuntime } from './container-runtime.js';
-import { NODE_ADDRESS, type Sandbox } from './sandbox.js';
+import { nodeName } from '../../src/model/workload/kubernetes/kubelet/kubelet.ts';
+import { KUBELET } from '../../src/model/workload/kubernetes/timing.ts';
+import type { ControlPlane } from '../../src/tools/verify/real/control-plane.ts';
+import type { Processes } from '../../src/tools/verify/real/processes.ts';
+import { ContainerRuntime } from './container-runtime.ts';
+import { NODE_ADDRESS, type Sandbox } from './sandbox.ts';
 
 /** Timers and rate limits keep their defaults. Only the management of the host and the kubelet's own server are off. */
 const KUBELET_CONFIG = {

@@ -1,7 +1,7 @@
 /* Summarises the simulations of one scenario with several seeds. */
 
 import { ascending, union } from 'd3-array';
-import type { Metrics } from './metrics.js';
+import type { Metrics } from './metrics.ts';
 
 /** A value is missing if it is a duration that did not end within the run. */
 export type Prediction = Readonly<Record<string, Readonly<Partial<Record<'min' | 'median' | 'max', number>>>>>;

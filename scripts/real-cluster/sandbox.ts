@@ -6,9 +6,9 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { TrialFailed } from '../../src/tools/verify/real/clock.js';
-import { UNSHARE } from '../../src/tools/verify/real/namespaces.js';
-import type { CommandLine } from '../../src/tools/verify/real/processes.js';
+import { TrialFailed } from '../../src/tools/verify/real/clock.ts';
+import { UNSHARE } from '../../src/tools/verify/real/namespaces.ts';
+import type { CommandLine } from '../../src/tools/verify/real/processes.ts';
 
 /** Every node's address, from a range that is reserved for documentation. A kubelet refuses 127.0.0.1. */
 export const NODE_ADDRESS = '192.0.2.1';

@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { type OptionValues, optionValues } from '../../src/engine/index.js';
-import { OPTIONS } from '../../src/model/workload/kubernetes/options.js';
-import { InvalidScenario, parseScenario, type ResolvedScenario } from '../../src/scenario/index.js';
-import { machineOf, zoneAround } from '../../src/scenario/placement.js';
-import { infeasibleIn, machineSettings } from '../../src/tools/verify/feasible.js';
+import { type OptionValues, optionValues } from '../../src/engine/index.ts';
+import { OPTIONS } from '../../src/model/workload/kubernetes/options.ts';
+import { InvalidScenario, parseScenario, type ResolvedScenario } from '../../src/scenario/index.ts';
+import { machineOf, zoneAround } from '../../src/scenario/placement.ts';
+import { infeasibleIn, machineSettings } from '../../src/tools/verify/feasible.ts';
 
 export type WorkloadOptions = OptionValues<typeof OPTIONS>;
 

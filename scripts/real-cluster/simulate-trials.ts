@@ -3,9 +3,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { range } from 'd3-array';
-import { predictionFrom } from './prediction.js';
-import { readScenario } from './scenario.js';
-import { simulate } from './simulation.js';
+import { predictionFrom } from './prediction.ts';
+import { readScenario } from './scenario.ts';
+import { simulate } from './simulation.ts';
 
 const TRIALS = 'measurements/whole-cluster';
 /** The replications cover the phases of the users' timers, since the older trials began at different ones. */

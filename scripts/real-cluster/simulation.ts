@@ -1,20 +1,20 @@
 /* Simulates a scenario, and keeps the same record of it as a trial keeps of a real cluster. */
 
 import { greatest } from 'd3-array';
-import type { KeyValue } from '../../src/model/api/index.js';
-import { Observations } from '../../src/model/observations.js';
-import { isUser } from '../../src/model/workload/apiserver/api-client.js';
-import { type NodeStatus, nodeName } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
+import type { KeyValue } from '../../src/model/api/index.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { isUser } from '../../src/model/workload/apiserver/api-client.ts';
+import { type NodeStatus, nodeName } from '../../src/model/workload/kubernetes/kubelet/kubelet.ts';
 import {
   type DeploymentState,
   hasState,
   isReady,
   type PodState,
   stateOf,
-} from '../../src/model/workload/kubernetes/object-state.js';
-import { type InspectedRun, runScenario } from '../../src/run/run.js';
-import { type ApiCall, type Metrics, metricsOf, type ObjectFacts, type UserCall, type Write } from './metrics.js';
-import type { ClusterScenario } from './scenario.js';
+} from '../../src/model/workload/kubernetes/object-state.ts';
+import { type InspectedRun, runScenario } from '../../src/run/run.ts';
+import { type ApiCall, type Metrics, metricsOf, type ObjectFacts, type UserCall, type Write } from './metrics.ts';
+import type { ClusterScenario } from './scenario.ts';
 
 /** The names that the model's callers have in a real audit log, where they differ. */
 const REAL_CALLERS: Readonly<Record<string, string>> = { heartbeat: 'kubelet', probe: 'admin' };

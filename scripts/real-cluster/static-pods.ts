@@ -2,12 +2,12 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Restarts } from '../../src/model/workload/apiserver/restarts.js';
-import { GRACE_US, LIVENESS } from '../../src/model/workload/kubernetes/apiserver-runner.js';
-import type { RealApiClient } from '../../src/tools/verify/real/api-client.js';
-import { nowUs, sleepUntil } from '../../src/tools/verify/real/clock.js';
-import type { ProcessEvent } from '../../src/tools/verify/real/control-plane.js';
-import { hasEnded } from '../../src/tools/verify/real/processes.js';
+import { Restarts } from '../../src/model/workload/apiserver/restarts.ts';
+import { GRACE_US, LIVENESS } from '../../src/model/workload/kubernetes/apiserver-runner.ts';
+import type { RealApiClient } from '../../src/tools/verify/real/api-client.ts';
+import { nowUs, sleepUntil } from '../../src/tools/verify/real/clock.ts';
+import type { ProcessEvent } from '../../src/tools/verify/real/control-plane.ts';
+import { hasEnded } from '../../src/tools/verify/real/processes.ts';
 
 const PROBE_TIMEOUT_MS = 15_000;
 

@@ -4,9 +4,9 @@
  */
 
 import { once } from 'node:events';
-import { Processes } from '../../src/tools/verify/real/processes.js';
-import { Sandbox } from './sandbox.js';
-import { Trial, type TrialResult } from './trial.js';
+import { Processes } from '../../src/tools/verify/real/processes.ts';
+import { Sandbox } from './sandbox.ts';
+import { Trial, type TrialResult } from './trial.ts';
 
 export type TrialReport = { readonly logs: Readonly<Record<string, string>> } & (
   | { readonly result: TrialResult }

@@ -4,14 +4,14 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NAMESPACES } from '../../src/model/workload/kubernetes/objects-at-start.js';
-import { type ApiRequest, RealApiClient } from '../../src/tools/verify/real/api-client.js';
-import { nowUs, sleepUntil } from '../../src/tools/verify/real/clock.js';
-import type { ControlPlane } from '../../src/tools/verify/real/control-plane.js';
-import { RUN_TIME_ANNOTATION } from './container-runtime.js';
-import { USERS_PORT } from './haproxy.js';
-import type { UserCall } from './metrics.js';
-import type { WorkloadOptions } from './scenario.js';
+import { NAMESPACES } from '../../src/model/workload/kubernetes/objects-at-start.ts';
+import { type ApiRequest, RealApiClient } from '../../src/tools/verify/real/api-client.ts';
+import { nowUs, sleepUntil } from '../../src/tools/verify/real/clock.ts';
+import type { ControlPlane } from '../../src/tools/verify/real/control-plane.ts';
+import { RUN_TIME_ANNOTATION } from './container-runtime.ts';
+import { USERS_PORT } from './haproxy.ts';
+import type { UserCall } from './metrics.ts';
+import type { WorkloadOptions } from './scenario.ts';
 
 /** Unlike the administrator, this user is subject to API Priority and Fairness. */
 export const ORDINARY_USER = 'user';

@@ -5,17 +5,17 @@
  * - `relief` removes the shortage, such as disks that take no time. If that helps, `etcdsim limit` has found the bottleneck.
  */
 
-import { readDuration } from '../engine/options/units.js';
-import { CLIENT_ERRORS, ETCD_ERRORS } from '../model/api/index.js';
-import { quotaCaveats, requestSizeCaveat, supportedBy } from '../run/release-limits.js';
-import { builtInWorkload } from '../scenario/built-ins.js';
-import { type Changes, changesForAllMembers, type Document, pathsWithKey, valuesIn } from '../scenario/change.js';
-import { demandOf } from '../scenario/demand.js';
-import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
-import { optionAt } from '../scenario/option-at.js';
-import { formatPath } from '../scenario/path.js';
-import { durationText, exactDuration } from '../words/duration.js';
-import { sentences } from '../words/list.js';
+import { readDuration } from '../engine/options/units.ts';
+import { CLIENT_ERRORS, ETCD_ERRORS } from '../model/api/index.ts';
+import { quotaCaveats, requestSizeCaveat, supportedBy } from '../run/release-limits.ts';
+import { builtInWorkload } from '../scenario/built-ins.ts';
+import { type Changes, changesForAllMembers, type Document, pathsWithKey, valuesIn } from '../scenario/change.ts';
+import { demandOf } from '../scenario/demand.ts';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.ts';
+import { optionAt } from '../scenario/option-at.ts';
+import { formatPath } from '../scenario/path.ts';
+import { durationText, exactDuration } from '../words/duration.ts';
+import { sentences } from '../words/list.ts';
 
 interface Timeouts {
   readonly heartbeatMs: number;

@@ -1,3 +1,3 @@
-export * from './history/index.js';
-export * from './invariants/index.js';
-export { judgeLiveness } from './liveness.js';
+export * from './history/index.ts';
+export * from './invariants/index.ts';
+export { judgeLiveness } from './liveness.ts';

@@ -1,5 +1,5 @@
-import type { Member } from '../model/etcd/index.js';
-import { milliseconds, type Violation } from './invariants/index.js';
+import type { Member } from '../model/etcd/index.ts';
+import { milliseconds, type Violation } from './invariants/index.ts';
 
 export type FinalMember = Pick<Member, 'name' | 'up' | 'role' | 'term' | 'leader' | 'commitIndex' | 'appliedIndex'>;
 

@@ -7,11 +7,11 @@
  * The invariants cannot check this, because no event contains the log that Raft finds after a restart. Entries are written as index/term.
  */
 
-import type { MemberEvent } from '../model/etcd/index.js';
-import type { RaftLog } from '../model/raft/log.js';
-import type { Entry } from '../model/raft/types.js';
-import { ViolationError } from './invariants/index.js';
-import { countOccasions, type Occasions } from './occasions.js';
+import type { MemberEvent } from '../model/etcd/index.ts';
+import type { RaftLog } from '../model/raft/log.ts';
+import type { Entry } from '../model/raft/types.ts';
+import { ViolationError } from './invariants/index.ts';
+import { countOccasions, type Occasions } from './occasions.ts';
 
 export const LOG_RECOVERY = 'Log Recovery';
 

@@ -12,10 +12,10 @@
  * after its tick 57.
  */
 
-import type { VoterSet } from '../model/etcd/index.js';
-import type { MemberState } from '../model/raft/member-state.js';
-import { type MemberId, NONE } from '../model/raft/types.js';
-import { describeVoters, isQuorum } from './invariants/quorum.js';
+import type { VoterSet } from '../model/etcd/index.ts';
+import type { MemberState } from '../model/raft/member-state.ts';
+import { type MemberId, NONE } from '../model/raft/types.ts';
+import { describeVoters, isQuorum } from './invariants/quorum.ts';
 
 export const LEADER_STEPS_DOWN = 'Leader Steps Down';
 

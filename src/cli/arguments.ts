@@ -1,9 +1,9 @@
 /* Parsers for the values of command-line flags, in the form that commander calls them. */
 
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { SweepAxis } from '../scenario/config.js';
-import type { Setting } from '../scenario/settings.js';
-import { MAX_AXIS_VALUES } from '../scenario/sweep/declaration.js';
+import type { SweepAxis } from '../scenario/config.ts';
+import type { Setting } from '../scenario/settings.ts';
+import { MAX_AXIS_VALUES } from '../scenario/sweep/declaration.ts';
 
 /** `path=value`, repeatable. */
 export function collectSetting(text: string, previous: readonly Setting[] = []): readonly Setting[] {

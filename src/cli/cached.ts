@@ -1,10 +1,10 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { counted, countText } from '../words/number.js';
-import { printStderr } from './output/output.js';
+import { counted, countText } from '../words/number.ts';
+import { printStderr } from './output/output.ts';
 
 /** Lets a command use the results of earlier runs, unless it gets `--no-cache`, and say at its end how many it found. */
 export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
-  const load = () => import('../host/cache/cache.js');
+  const load = () => import('../host/cache/cache.ts');
   command
     .option('--no-cache', 'recomputes every run and does not cache the results; default: reuses cached runs')
     .hook('preAction', async () => {

@@ -1,8 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
-import { linesOf } from '../words/lines.js';
-import { UsageError } from './failure.js';
-import { layoutColumns, wrapped } from './output/output.js';
-import type { Session } from './session.js';
+import { linesOf } from '../words/lines.ts';
+import { UsageError } from './failure.ts';
+import { layoutColumns, wrapped } from './output/output.ts';
+import type { Session } from './session.ts';
 
 /** Thrown by commander after it has printed help or an error. */
 export { CommanderError } from '@commander-js/extra-typings';
@@ -52,7 +52,7 @@ export function lazyAction<Args extends unknown[]>(
 ): (...args: Args) => Promise<void> {
   return async (...args) => {
     const action = await load();
-    const { withCommandInspections } = await import('../host/jobs/command-inspections.js');
+    const { withCommandInspections } = await import('../host/jobs/command-inspections.ts');
     await withCommandInspections(() => action.default(session, ...args));
   };
 }

@@ -6,19 +6,19 @@
  * result.
  */
 
-import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../analysis/drills/downtime.js';
-import type { Drill } from '../analysis/drills/index.js';
-import type { ReportOfCommand } from '../explain/report/document.js';
-import type { ReportSection } from '../explain/report/section.js';
-import { inspectQuorums } from '../host/jobs/majority-quorums.js';
-import type { DrillOutput } from '../host/jobs/study.js';
-import { toJson } from '../report/json.js';
-import { significantDigitsText } from '../report/numbers.js';
-import { spanText } from '../words/duration.js';
-import { listed, sentences } from '../words/list.js';
-import { UsageError } from './failure.js';
-import { printStderr } from './output/output.js';
-import type { ValidScenario } from './scenario-file.js';
+import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../analysis/drills/downtime.ts';
+import type { Drill } from '../analysis/drills/index.ts';
+import type { ReportOfCommand } from '../explain/report/document.ts';
+import type { ReportSection } from '../explain/report/section.ts';
+import { inspectQuorums } from '../host/jobs/majority-quorums.ts';
+import type { DrillOutput } from '../host/jobs/study.ts';
+import { toJson } from '../report/json.ts';
+import { significantDigitsText } from '../report/numbers.ts';
+import { spanText } from '../words/duration.ts';
+import { listed, sentences } from '../words/list.ts';
+import { UsageError } from './failure.ts';
+import { printStderr } from './output/output.ts';
+import type { ValidScenario } from './scenario-file.ts';
 
 /** The drill (a run with a standard failure injected) that measures the failover after each kind of failure. */
 const DRILLS = { member: 'leader-dies', zone: 'zone-gone' } as const;

@@ -5,9 +5,9 @@
  * events of all experiments together. So the progress is given as the share of the budget that is used.
  */
 
-import { DEFAULT_BUDGET } from '../analysis/judging/experiments/findings.js';
-import { countedInDigits } from '../words/number.js';
-import type { ProgressBar } from './progress.js';
+import { DEFAULT_BUDGET } from '../analysis/judging/experiments/findings.ts';
+import { countedInDigits } from '../words/number.ts';
+import type { ProgressBar } from './progress.ts';
 
 /** Without a terminal, a line is printed each time that this many events have been simulated. Short experiments so print nothing. */
 const EVENTS_PER_LINE = DEFAULT_BUDGET.budget;

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
-import { formatScenarioError, InvalidScenario } from '../scenario/error.js';
-import { printStderr, styleOf } from './output/output.js';
-import { PACKAGE_ROOT } from './package-info.js';
+import { formatScenarioError, InvalidScenario } from '../scenario/error.ts';
+import { printStderr, styleOf } from './output/output.ts';
+import { PACKAGE_ROOT } from './package-info.ts';
 
 export const EXIT = { fine: 0, checkFailed: 1, badInput: 2, ourBug: 3, interrupted: 130 } as const;
 

@@ -1,8 +1,8 @@
 /* The flags that set the title and the axis labels of a chart. */
 
 import { Option } from '@commander-js/extra-typings';
-import type { OwnLabels } from '../report/figures/figure.js';
-import { requireOtherFlag } from './command.js';
+import type { OwnLabels } from '../report/figures/figure.ts';
+import { requireOtherFlag } from './command.ts';
 
 export const titleOption = () =>
   new Option(

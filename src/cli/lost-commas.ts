@@ -5,8 +5,8 @@
  * spaces cannot be accepted as separators. The list is refused, and the user is told to quote it.
  */
 
-import { withoutUnitGap } from '../engine/options/unit-names.js';
-import { printStderr } from './output/output.js';
+import { withoutUnitGap } from '../engine/options/unit-names.ts';
+import { printStderr } from './output/output.ts';
 
 /** The flags whose value may be a comma-separated list, each with an example. */
 const LIST_EXAMPLES: ReadonlyMap<string, string> = new Map([

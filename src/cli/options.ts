@@ -4,11 +4,11 @@
  */
 
 import { Option } from '@commander-js/extra-typings';
-import { type Precision, readPrecision } from '../analysis/sweep/precision.js';
-import { requestedBy } from '../scenario/on-request.js';
-import type { Setting } from '../scenario/settings.js';
-import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.js';
-import type { PlugInFlags } from './scenario-plug-ins.js';
+import { type Precision, readPrecision } from '../analysis/sweep/precision.ts';
+import { requestedBy } from '../scenario/on-request.ts';
+import type { Setting } from '../scenario/settings.ts';
+import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.ts';
+import type { PlugInFlags } from './scenario-plug-ins.ts';
 
 /** The warning about plug-ins in the help of `--balancer` and `--variant`. */
 export const PRIVILEGES_WARNING = 'all plug-ins run with your privileges';

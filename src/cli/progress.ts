@@ -1,5 +1,5 @@
-import { cleanText } from '../report/clean-text.js';
-import { printStderr } from './output/output.js';
+import { cleanText } from '../report/clean-text.ts';
+import { printStderr } from './output/output.ts';
 
 /** A progress bar on stderr, if that is a terminal. */
 export interface ProgressBar {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { HIDDEN, hiddenAddress, withoutSecrets } from '../words/address.js';
+import { HIDDEN, hiddenAddress, withoutSecrets } from '../words/address.ts';
 
 /** A command line without the secrets of its URLs. */
 export interface HiddenArguments {

@@ -1,4 +1,4 @@
-import { EXIT } from './failure.js';
+import { EXIT } from './failure.ts';
 
 /** The process as a command sees it. */
 export interface Session {

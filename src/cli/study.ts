@@ -1,7 +1,7 @@
-import { type ExecutorOptions, withExecutor } from '../host/jobs/executor.js';
-import type { JobKind } from '../host/jobs/job.js';
-import { Study } from '../host/jobs/study.js';
-import { type ProgressBar, withProgress } from './progress.js';
+import { type ExecutorOptions, withExecutor } from '../host/jobs/executor.ts';
+import type { JobKind } from '../host/jobs/job.ts';
+import { Study } from '../host/jobs/study.ts';
+import { type ProgressBar, withProgress } from './progress.ts';
 
 interface Options {
   /** Worker threads; default: one per core. */

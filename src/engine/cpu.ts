@@ -6,9 +6,9 @@
  * for up to `spinUs` before it sleeps, which uses up quota but delays no task.
  */
 
-import { invariant, violated } from './invariant.js';
-import { GOROUTINE_SLICE_US, type RunQueue, type Task } from './run-queue.js';
-import { type Handler, SimEvent, type Simulator } from './simulator.js';
+import { invariant, violated } from './invariant.ts';
+import { GOROUTINE_SLICE_US, type RunQueue, type Task } from './run-queue.ts';
+import { type Handler, SimEvent, type Simulator } from './simulator.ts';
 
 /** How many cores a program may use under a quota below one. Source: Go 1.25, runtime.defaultGOMAXPROCS (at least two). */
 const CORES_UNDER_QUOTA = 2;

@@ -1,7 +1,7 @@
-import { exp, pow } from './elementary.js';
-import { type HistogramBucket, HistogramCurve } from './histogram.js';
-import { invariant } from './invariant.js';
-import type { Stream } from './streams.js';
+import { exp, pow } from './elementary.ts';
+import { type HistogramBucket, HistogramCurve } from './histogram.ts';
+import { invariant } from './invariant.ts';
+import type { Stream } from './streams.ts';
 
 /** How long something takes. All times in µs; every draw is rounded to a whole µs and is never negative. */
 export type DurationDistribution =

@@ -1,4 +1,4 @@
-import { invariant } from './invariant.js';
+import { invariant } from './invariant.ts';
 
 /** For each setting, a function that returns the worse of two values, which applies while both disturbances are active. */
 export type Worse<Settings> = {

@@ -1,4 +1,4 @@
-import { invariant } from './invariant.js';
+import { invariant } from './invariant.ts';
 
 export const EVENT_ID_LIMIT = 2 ** 24;
 /** A ticket is `sequence * EVENT_ID_LIMIT + id`, which has to stay below 2^53 to be exact in a double. */

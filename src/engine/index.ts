@@ -1,23 +1,23 @@
-export { BatchWriter } from './batch-writer.js';
-export { ByNumber } from './by-number.js';
-export { Cpu } from './cpu.js';
-export * from './distributions.js';
-export { Disturbances, type DisturbedSettings, either, type Worse } from './disturbances.js';
-export { exp, log, pow } from './elementary.js';
-export { EventQueue } from './event-queue.js';
-export { Fifo } from './fifo.js';
-export { groupBy } from './group-by.js';
-export type { HistogramBucket } from './histogram.js';
-export { InvariantError, invariant, violated } from './invariant.js';
-export { memoized } from './memoized.js';
-export { NumberPairs } from './number-pairs.js';
-export type * from './options/declaration.js';
-export { declarationProblem } from './options/declaration-problem.js';
-export { describeOptions, type OptionDescription } from './options/describe.js';
-export { nearest } from './options/nearest.js';
-export { type Quantity, quantityOf } from './options/quantity.js';
-export { NAME_PATTERN } from './options/read.js';
-export { quantityPattern, withoutUnitGap } from './options/unit-names.js';
+export { BatchWriter } from './batch-writer.ts';
+export { ByNumber } from './by-number.ts';
+export { Cpu } from './cpu.ts';
+export * from './distributions.ts';
+export { Disturbances, type DisturbedSettings, either, type Worse } from './disturbances.ts';
+export { exp, log, pow } from './elementary.ts';
+export { EventQueue } from './event-queue.ts';
+export { Fifo } from './fifo.ts';
+export { groupBy } from './group-by.ts';
+export type { HistogramBucket } from './histogram.ts';
+export { InvariantError, invariant, violated } from './invariant.ts';
+export { memoized } from './memoized.ts';
+export { NumberPairs } from './number-pairs.ts';
+export type * from './options/declaration.ts';
+export { declarationProblem } from './options/declaration-problem.ts';
+export { describeOptions, type OptionDescription } from './options/describe.ts';
+export { nearest } from './options/nearest.ts';
+export { type Quantity, quantityOf } from './options/quantity.ts';
+export { NAME_PATTERN } from './options/read.ts';
+export { quantityPattern, withoutUnitGap } from './options/unit-names.ts';
 export {
   isMap,
   OptionError,
@@ -26,8 +26,8 @@ export {
   optionValues,
   readValue,
   valueName,
-} from './options/values.js';
-export { partitionPoint, partitionPointOf } from './partition-point.js';
+} from './options/values.ts';
+export { partitionPoint, partitionPointOf } from './partition-point.ts';
 export {
   all,
   currentContext,
@@ -38,8 +38,8 @@ export {
   sleep,
   spawn,
   wait,
-} from './process.js';
-export { Program } from './program.js';
-export type { WakeUp } from './run-queue.js';
-export { type Handler, NO_TIMER, Simulator, setPeriodicCheck, type Timer } from './simulator.js';
-export { Stream, Streams } from './streams.js';
+} from './process.ts';
+export { Program } from './program.ts';
+export type { WakeUp } from './run-queue.ts';
+export { type Handler, NO_TIMER, Simulator, setPeriodicCheck, type Timer } from './simulator.ts';
+export { Stream, Streams } from './streams.ts';

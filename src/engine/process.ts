@@ -1,4 +1,4 @@
-import type { Simulator } from './simulator.js';
+import type { Simulator } from './simulator.ts';
 
 /**
  * Sequential behaviour as a generator: the code reads from top to bottom and waits wherever it yields.

@@ -1,6 +1,6 @@
-import type { Cpu } from './cpu.js';
-import { NO_WAKE_UP, RunQueue } from './run-queue.js';
-import type { Handler } from './simulator.js';
+import type { Cpu } from './cpu.ts';
+import { NO_WAKE_UP, RunQueue } from './run-queue.ts';
+import type { Handler } from './simulator.ts';
 
 /**
  * A running program (an operating system's process) on some cores: a member, an apiserver.

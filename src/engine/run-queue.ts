@@ -5,8 +5,8 @@
  * while a core is free, so spinning is measured on the *idle clock* (`Cpu.idleUs`), which stops while all cores are busy.
  */
 
-import { Fifo } from './fifo.js';
-import type { Handler, SimEvent } from './simulator.js';
+import { Fifo } from './fifo.ts';
+import type { Handler, SimEvent } from './simulator.ts';
 
 /** The cost of waking an idle program. */
 export interface WakeUp {

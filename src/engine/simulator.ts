@@ -5,9 +5,9 @@
  * *slot*: an index into the arrays `handlers`, `payloads` and `timers`.
  */
 
-import { EVENT_ID_LIMIT, EventQueue } from './event-queue.js';
-import { invariant, violated } from './invariant.js';
-import { Streams } from './streams.js';
+import { EVENT_ID_LIMIT, EventQueue } from './event-queue.ts';
+import { invariant, violated } from './invariant.ts';
+import { Streams } from './streams.ts';
 
 /** Handle of a running timer; never equal to NO_TIMER. */
 export type Timer = number;

@@ -1,6 +1,6 @@
 import alea from 'seedrandom/lib/alea.js';
-import { log } from './elementary.js';
-import { invariant } from './invariant.js';
+import { log } from './elementary.ts';
+import { invariant } from './invariant.ts';
 
 /**
  * The run's random streams, each named after its owner and purpose: `network/m1/egress`.

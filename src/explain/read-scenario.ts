@@ -1,8 +1,8 @@
 /* Parses scenarios in the playground. `Choices` lists what a scenario may name, such as balancers, workloads and faults. */
 
-import { choicesWith, type PlugInDescription } from '../host/plug-ins/plug-in.js';
-import { type Choices, SHIPPED_CHOICES } from '../scenario/choices.js';
-import { type Parsed, type ParseOptions, parseScenario } from '../scenario/parse.js';
+import { choicesWith, type PlugInDescription } from '../host/plug-ins/plug-in.ts';
+import { type Choices, SHIPPED_CHOICES } from '../scenario/choices.ts';
+import { type Parsed, type ParseOptions, parseScenario } from '../scenario/parse.ts';
 
 let choices: Choices = SHIPPED_CHOICES;
 

@@ -4,13 +4,13 @@
  */
 
 import { max } from 'd3-array';
-import { groupBy, optionValues } from '../engine/index.js';
-import { kubeApiserverInit } from '../model/workload/kube-apiserver-init/index.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import { kubernetesVersion, MEASURED_DELAYS_US, measuredVersion } from '../scenario/kubernetes-release.js';
-import { roundTripUs } from '../scenario/resolve-network.js';
-import { durationText } from '../words/duration.js';
-import { listed } from '../words/list.js';
+import { groupBy, optionValues } from '../engine/index.ts';
+import { kubeApiserverInit } from '../model/workload/kube-apiserver-init/index.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import { kubernetesVersion, MEASURED_DELAYS_US, measuredVersion } from '../scenario/kubernetes-release.ts';
+import { roundTripUs } from '../scenario/resolve-network.ts';
+import { durationText } from '../words/duration.ts';
+import { listed } from '../words/list.ts';
 
 /** Source: cmd/kubeadm/app/constants (ControlPlaneComponentHealthCheckTimeout). */
 const KUBEADM_WAIT_SEC = 240;

@@ -4,7 +4,7 @@
  * `after.step` names.
  */
 
-import { faults } from '../model/faults/index.js';
+import { faults } from '../model/faults/index.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 

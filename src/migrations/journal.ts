@@ -3,9 +3,9 @@
  * identifies the sweep, each line with an `index` is a completed run, and a line with `finished` marks the end.
  */
 
-import type { CellResult } from '../analysis/judging/cell.js';
-import { OPERATIONS_UNFINISHED, withUnfinishedAccepted } from '../run/measuring/not-injected.js';
-import type { SweepIdentity } from '../tools/sweep/identity.js';
+import type { CellResult } from '../analysis/judging/cell.ts';
+import { OPERATIONS_UNFINISHED, withUnfinishedAccepted } from '../run/measuring/not-injected.ts';
+import type { SweepIdentity } from '../tools/sweep/identity.ts';
 
 type Line = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import type { Choices } from '../scenario/choices.js';
+import type { Choices } from '../scenario/choices.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
-import { invariant } from '../engine/index.js';
-import type { RequestEvent } from './api/index.js';
-import type { ClientEvent } from './client/index.js';
+import { invariant } from '../engine/index.ts';
+import type { RequestEvent } from './api/index.ts';
+import type { ClientEvent } from './client/index.ts';
 import type {
   DiskEvent,
   MessageEvent,
@@ -9,9 +9,9 @@ import type {
   SafetyEvent,
   TimerEvent,
   UsageEvent,
-} from './etcd/index.js';
-import type { FaultEvent } from './faults/index.js';
-import type { ApiCallEvent, WorkloadEvent } from './workload/index.js';
+} from './etcd/index.ts';
+import type { FaultEvent } from './faults/index.ts';
+import type { ApiCallEvent, WorkloadEvent } from './workload/index.ts';
 
 /** What a run publishes, by topic. Events are plain data, and come in the order in which they happen. */
 export interface Topics {

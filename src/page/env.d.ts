@@ -3,7 +3,7 @@ declare const __VERSION__: string;
 /** The version together with the git commit. */
 declare const __BUILD__: string;
 /** How close this version comes to measurements. */
-declare const __ACCURACY__: import('./accuracy/accuracy.js').Accuracy;
+declare const __ACCURACY__: import('./accuracy/accuracy.ts').Accuracy;
 /** Where the documentation is: an address or a relative path that ends in a slash. */
 declare const __DOCS__: string;
 

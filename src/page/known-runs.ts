@@ -4,10 +4,10 @@
  * charts need, or with its metrics only.
  */
 import { LRUCache } from 'lru-cache';
-import { type NamedOptions, optionValues, type WrittenOptions } from '../engine/index.js';
-import { NO_SUMMARY } from '../run/summary/summary.js';
-import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
-import type { RunReply } from './simulate.js';
+import { type NamedOptions, optionValues, type WrittenOptions } from '../engine/index.ts';
+import { NO_SUMMARY } from '../run/summary/summary.ts';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.ts';
+import type { RunReply } from './simulate.ts';
 
 export type FinishedRun = Extract<RunReply, { kind: 'ran' }>;
 

@@ -2,9 +2,9 @@
  * Loads the built-in forecast models in the browser. The build substitutes this file for `src/host/files/models.ts`,
  * which reads the same models from disk.
  */
-import type { Classifier } from '../model/forecast/classifier.js';
-import { BadModel } from '../model/forecast/model-node.js';
-import { readModel } from '../model/forecast/read-model.js';
+import type { Classifier } from '../model/forecast/classifier.ts';
+import { BadModel } from '../model/forecast/model-node.ts';
+import { readModel } from '../model/forecast/read-model.ts';
 
 /** The JSON text of each model, by path. */
 const SHIPPED = import.meta.glob<string>('../../models/*-xgboost.json', {

@@ -3,11 +3,11 @@
  * the user chooses a speed, playback slows down around elections and faults.
  */
 import { computed, ref, watch } from 'vue';
-import { session } from './session.js';
-import { ways } from './shown-run.js';
-import { type Election, electionsOf, openingUs } from './stage/elections.js';
-import { EventTimes } from './stage/event-times.js';
-import { Pace, SPEEDS } from './stage/pace.js';
+import { session } from './session.ts';
+import { ways } from './shown-run.ts';
+import { type Election, electionsOf, openingUs } from './stage/elections.ts';
+import { EventTimes } from './stage/event-times.ts';
+import { Pace, SPEEDS } from './stage/pace.ts';
 
 /** If the user prefers reduced motion, playback jumps from event to event at this interval. */
 const STEP_MS = 600;

@@ -3,17 +3,17 @@
  * A *verdict* is a run's result in words. The *pinned* run is the one that the current run is compared with.
  */
 import { computed, ref, shallowRef, watch } from 'vue';
-import { keyMetricsOf } from '../explain/verdict/key-metrics.js';
-import { verdictOf } from '../explain/verdict/verdict.js';
-import { type NarratedEvent, storyOf } from '../explain/why/story.js';
-import type { Recording } from '../run/recording/recording.js';
-import { runTimeText } from '../search/narrative.js';
-import { sentences } from '../words/list.js';
-import { session, validScenario } from './session.js';
-import { Ways } from './stage/ways.js';
-import { differencesText, settingDifferences } from './two-sides.js';
-import { findings } from './verdict/experiments.js';
-import { headlineOf } from './verdict/headline.js';
+import { keyMetricsOf } from '../explain/verdict/key-metrics.ts';
+import { verdictOf } from '../explain/verdict/verdict.ts';
+import { type NarratedEvent, storyOf } from '../explain/why/story.ts';
+import type { Recording } from '../run/recording/recording.ts';
+import { runTimeText } from '../search/narrative.ts';
+import { sentences } from '../words/list.ts';
+import { session, validScenario } from './session.ts';
+import { Ways } from './stage/ways.ts';
+import { differencesText, settingDifferences } from './two-sides.ts';
+import { findings } from './verdict/experiments.ts';
+import { headlineOf } from './verdict/headline.ts';
 
 const recording = computed(() => session.run.value?.recording);
 

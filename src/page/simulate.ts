@@ -4,29 +4,29 @@
  * `replay` repeats a *schedule*, a random test case of `etcdsim check`.
  */
 
-import { runInvestigation, withFaults } from '../analysis/judging/experiments/experiment-runner.js';
-import { type Budget, type Findings, investigate } from '../analysis/judging/experiments/findings.js';
-import { readScenario } from '../explain/read-scenario.js';
-import type { PlugIn } from '../host/plug-ins/plug-in.js';
-import { PlugInUse } from '../host/plug-ins/use.js';
-import { readModel } from '../model/forecast/read-model.js';
-import { Observations } from '../model/observations.js';
-import { Recorder } from '../run/recording/recorder.js';
-import type { Recording } from '../run/recording/recording.js';
-import type { RunResult } from '../run/result.js';
-import { type RunOptions, runScenario } from '../run/run.js';
-import type { StartConditions } from '../run/start-conditions.js';
-import { NO_SUMMARY, type RunSummary } from '../run/summary/summary.js';
-import { traceRecords, withRecording } from '../run/trace-records.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import type { ScenarioError } from '../scenario/error.js';
-import { startsControlPlane } from '../scenario/on-request.js';
-import type { Setting } from '../scenario/settings.js';
-import { type Counterexample, mutantNamed, replaySchedule } from '../search/counterexample.js';
-import { runAtItsLevel } from '../search/levels.js';
-import { checkScenario } from '../search/members/scenario.js';
-import { PLAIN_SETTINGS } from '../search/members/schedule.js';
-import type { CheckRunOptions } from '../search/subject.js';
+import { runInvestigation, withFaults } from '../analysis/judging/experiments/experiment-runner.ts';
+import { type Budget, type Findings, investigate } from '../analysis/judging/experiments/findings.ts';
+import { readScenario } from '../explain/read-scenario.ts';
+import type { PlugIn } from '../host/plug-ins/plug-in.ts';
+import { PlugInUse } from '../host/plug-ins/use.ts';
+import { readModel } from '../model/forecast/read-model.ts';
+import { Observations } from '../model/observations.ts';
+import { Recorder } from '../run/recording/recorder.ts';
+import type { Recording } from '../run/recording/recording.ts';
+import type { RunResult } from '../run/result.ts';
+import { type RunOptions, runScenario } from '../run/run.ts';
+import type { StartConditions } from '../run/start-conditions.ts';
+import { NO_SUMMARY, type RunSummary } from '../run/summary/summary.ts';
+import { traceRecords, withRecording } from '../run/trace-records.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import type { ScenarioError } from '../scenario/error.ts';
+import { startsControlPlane } from '../scenario/on-request.ts';
+import type { Setting } from '../scenario/settings.ts';
+import { type Counterexample, mutantNamed, replaySchedule } from '../search/counterexample.ts';
+import { runAtItsLevel } from '../search/levels.ts';
+import { checkScenario } from '../search/members/scenario.ts';
+import { PLAIN_SETTINGS } from '../search/members/schedule.ts';
+import type { CheckRunOptions } from '../search/subject.ts';
 
 /** A request for a run. */
 export interface ScenarioJob {

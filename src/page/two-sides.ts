@@ -8,12 +8,12 @@
  */
 
 import { stringify } from 'yaml';
-import { knownChoices } from '../explain/read-scenario.js';
-import { mended } from '../explain/sentence/mend.js';
-import { withoutValue, withWritten } from '../explain/sentence/splice.js';
-import { optionAt } from '../scenario/option-at.js';
-import { formatPath, isMap, type KeyPath, startsWith, valueAt } from '../scenario/path.js';
-import { listed } from '../words/list.js';
+import { knownChoices } from '../explain/read-scenario.ts';
+import { mended } from '../explain/sentence/mend.ts';
+import { withoutValue, withWritten } from '../explain/sentence/splice.ts';
+import { optionAt } from '../scenario/option-at.ts';
+import { formatPath, isMap, type KeyPath, startsWith, valueAt } from '../scenario/path.ts';
+import { listed } from '../words/list.ts';
 
 /** A setting in which two scenarios differ. */
 export interface SettingDifference {

@@ -1,7 +1,7 @@
 /* The entry point of the Web Worker that runs the page's simulations. It posts one reply for each job. */
-import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-module.js';
-import { registerPlugIns } from '../explain/read-scenario.js';
-import { description, type PlugIn } from '../host/plug-ins/plug-in.js';
+import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-module.ts';
+import { registerPlugIns } from '../explain/read-scenario.ts';
+import { description, type PlugIn } from '../host/plug-ins/plug-in.ts';
 import {
   type ExperimentsJob,
   type ExperimentsReply,
@@ -11,7 +11,7 @@ import {
   replay,
   type ScenarioJob,
   simulate,
-} from './simulate.js';
+} from './simulate.ts';
 
 /** A reply, or what went wrong inside the simulator. */
 export type WorkerReply = RunReply | ExperimentsReply | { readonly kind: 'failed'; readonly message: string };

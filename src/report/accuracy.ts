@@ -4,9 +4,9 @@
  * A *row* compares one simulated value with a reference. A *suite* is a set of related rows, and a row's *cell* has the settings
  * under which it was measured. The relative error is |simulated / measured - 1|.
  */
-import type { ReproduceRow, Role } from '../run/result.js';
-import { quantile } from '../run/statistics/statistics.js';
-import { shortNames } from './cells.js';
+import type { ReproduceRow, Role } from '../run/result.ts';
+import { quantile } from '../run/statistics/statistics.ts';
+import { shortNames } from './cells.ts';
 
 /** The role of a row says how strong its evidence is; the strongest comes first. */
 export const ROLES: Readonly<Record<Role, string>> = {

@@ -1,4 +1,4 @@
-import type { ReproduceRow } from '../run/result.js';
+import type { ReproduceRow } from '../run/result.ts';
 
 type Row = Omit<ReproduceRow, 'status'> & { readonly status: string };
 

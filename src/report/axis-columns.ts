@@ -4,12 +4,12 @@
  * Example: the axis `network.members.egress.delay` with the values `15ms` and `1s` becomes the column `delay_ms`, with 15 and
  * 1000.
  */
-import type { Choices } from '../scenario/choices.js';
-import type { SweepAxis } from '../scenario/config.js';
-import { quantitiesIn } from '../scenario/option-at.js';
-import { formatPath } from '../scenario/path.js';
-import { axisLabels, type Cell, shortNames } from './cells.js';
-import type { Column, ColumnValue } from './columns.js';
+import type { Choices } from '../scenario/choices.ts';
+import type { SweepAxis } from '../scenario/config.ts';
+import { quantitiesIn } from '../scenario/option-at.ts';
+import { formatPath } from '../scenario/path.ts';
+import { axisLabels, type Cell, shortNames } from './cells.ts';
+import type { Column, ColumnValue } from './columns.ts';
 
 /** A column with the value that an axis of a sweep has in each row: `delay_ms`, `balancer`. */
 export interface AxisColumn extends Column {

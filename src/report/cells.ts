@@ -5,10 +5,10 @@
  * There are three kinds of label: `axisLabels` only abbreviates faults and named maps, `valueNames` gives stable names for data
  * files, and `readableLabels` shortens those further for tables and figures.
  */
-import { groupBy } from '../engine/index.js';
-import { readYamlValue } from '../scenario/document.js';
-import { isMap } from '../scenario/path.js';
-import { listed } from '../words/list.js';
+import { groupBy } from '../engine/index.ts';
+import { readYamlValue } from '../scenario/document.ts';
+import { isMap } from '../scenario/path.ts';
+import { listed } from '../words/list.ts';
 
 /** A cell of a sweep or of a comparison: the value of each axis, as written. */
 export type Cell = Readonly<Record<string, string>>;

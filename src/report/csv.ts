@@ -2,11 +2,11 @@
  * Writes tables as CSV: any table, the summary of a sweep, and the metrics and time series of a run.
  */
 import { stringify } from 'csv-stringify/sync';
-import type { Ratios, RunResult, SweepRow } from '../run/result.js';
-import type { AxisColumn } from './axis-columns.js';
-import { axesOf, type Cell } from './cells.js';
-import { cleanText } from './clean-text.js';
-import type { Column, ColumnValue, Table } from './columns.js';
+import type { Ratios, RunResult, SweepRow } from '../run/result.ts';
+import type { AxisColumn } from './axis-columns.ts';
+import { axesOf, type Cell } from './cells.ts';
+import { cleanText } from './clean-text.ts';
+import type { Column, ColumnValue, Table } from './columns.ts';
 
 /** A table as CSV. Text that a spreadsheet would interpret as a formula gets a leading apostrophe. */
 export function csv(head: readonly string[], rows: readonly (readonly ColumnValue[])[]): string {

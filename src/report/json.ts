@@ -1,4 +1,4 @@
-import { cleanText } from './clean-text.js';
+import { cleanText } from './clean-text.ts';
 
 /**
  * JSON for output, indented by two spaces, with a newline at the end.

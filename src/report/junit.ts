@@ -1,4 +1,4 @@
-import { escapeXml } from './figures/figure-frame.js';
+import { escapeXml } from './figures/figure-frame.ts';
 
 /** The tests of one subject. */
 export interface JunitSuite {

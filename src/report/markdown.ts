@@ -1,4 +1,4 @@
-import { cleanText } from './clean-text.js';
+import { cleanText } from './clean-text.ts';
 
 /** An underscore between letters or digits, as in `wait_mean`, is no emphasis. */
 const SPECIAL = /[\\|[\]`*~$#]|(?<![\p{L}\d])_|_(?![\p{L}\d])/gu;

@@ -1,10 +1,10 @@
-import type { MetricRegistry } from '../model/metrics/index.js';
+import type { MetricRegistry } from '../model/metrics/index.ts';
 import {
   type ScrapedFamily,
   type ScrapedMetrics,
   type ScrapedSeries,
   ScrapeRecord,
-} from '../run/scrapes/scrape-record.js';
+} from '../run/scrapes/scrape-record.ts';
 
 /** The only metric whose value is a timestamp, so it is shifted from virtual time to Unix time. */
 const START_TIME_METRIC = 'process_start_time_seconds';

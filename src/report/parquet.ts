@@ -1,5 +1,5 @@
 import { ByteWriter, ParquetWriter, schemaFromColumnData } from 'hyparquet-writer';
-import type { Column, Table } from './columns.js';
+import type { Column, Table } from './columns.ts';
 
 const TYPES = { text: 'STRING', number: 'DOUBLE', 'whole-number': 'INT32', flag: 'BOOLEAN' } as const;
 

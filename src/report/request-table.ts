@@ -1,5 +1,5 @@
-import type { Operation } from '../model/client/index.js';
-import type { Column, ColumnValue, Table } from './columns.js';
+import type { Operation } from '../model/client/index.ts';
+import type { Column, ColumnValue, Table } from './columns.ts';
 
 /** One call of a client, without what was written and read. Plain data, which can be sent between threads. */
 export interface RequestRecord {

@@ -3,11 +3,11 @@
  * such as an unfinished duration, and `not_injected` a run in which a planned fault did not happen.
  */
 
-import type { CellResult } from '../analysis/judging/cell.js';
-import { groupBy } from '../engine/index.js';
-import { missedFaultsOf, valueIn } from '../run/measuring/bounds.js';
-import type { AxisColumn } from './axis-columns.js';
-import type { Column, ColumnValue, Table } from './columns.js';
+import type { CellResult } from '../analysis/judging/cell.ts';
+import { groupBy } from '../engine/index.ts';
+import { missedFaultsOf, valueIn } from '../run/measuring/bounds.ts';
+import type { AxisColumn } from './axis-columns.ts';
+import type { Column, ColumnValue, Table } from './columns.ts';
 
 /** The single runs of a sweep. */
 interface SweptRuns {

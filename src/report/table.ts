@@ -5,8 +5,8 @@
 import Table from 'cli-table3';
 import { greatest, max, sum } from 'd3-array';
 import { createColors } from 'picocolors';
-import { COLUMNS, linesOf, widthOf } from '../words/lines.js';
-import { cleanText } from './clean-text.js';
+import { COLUMNS, linesOf, widthOf } from '../words/lines.ts';
+import { cleanText } from './clean-text.ts';
 
 interface TableData {
   readonly head: readonly string[];

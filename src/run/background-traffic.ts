@@ -1,6 +1,6 @@
-import type { Stream } from '../engine/index.js';
-import type { EtcdClient } from '../model/client/index.js';
-import type { Cluster } from './cluster.js';
+import type { Stream } from '../engine/index.ts';
+import type { EtcdClient } from '../model/client/index.ts';
+import type { Cluster } from './cluster.ts';
 
 interface BackgroundSettings {
   readonly putsPerSec: number;

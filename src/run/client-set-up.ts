@@ -3,8 +3,8 @@
  * first status poll (model/client/set-up-watch.ts). The run's time begins after that.
  */
 
-import { SET_UP_LIMIT_US } from '../model/client/set-up-watch.js';
-import type { Cluster } from './cluster.js';
+import { SET_UP_LIMIT_US } from '../model/client/set-up-watch.ts';
+import type { Cluster } from './cluster.ts';
 
 /**
  * Calls `done` when all clients are set up, or after the time limit.

@@ -12,9 +12,9 @@
  * with all three members as its endpoints.
  */
 
-import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
-import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.js';
-import type { ClientPublishers } from '../model/client/events.js';
+import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.ts';
+import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.ts';
+import type { ClientPublishers } from '../model/client/events.ts';
 import {
   balancers,
   type CallTracker,
@@ -22,8 +22,8 @@ import {
   type Endpoint,
   type PickerPolicy,
   RequestTrace,
-} from '../model/client/index.js';
-import { PolicyClock } from '../model/client/policy-clock.js';
+} from '../model/client/index.ts';
+import { PolicyClock } from '../model/client/policy-clock.ts';
 import {
   clusterVersionOf,
   Disk,
@@ -32,15 +32,15 @@ import {
   type MemberOverrides,
   MessageLog,
   SharedHistory,
-} from '../model/etcd/index.js';
-import { Network } from '../model/network/index.js';
-import { Observations } from '../model/observations.js';
-import type { MemberId } from '../model/raft/types.js';
-import type { ExistingKeys } from '../model/workload/existing-keys.js';
-import type { ClusterConfig, ResolvedScenario, SwitchCosts } from '../scenario/config.js';
-import { apiserverHosts, firstEndpoints } from '../scenario/placement.js';
-import { startCpuNeighbours } from './cpu-neighbours.js';
-import { probePeers } from './scrapes/peer-probes.js';
+} from '../model/etcd/index.ts';
+import { Network } from '../model/network/index.ts';
+import { Observations } from '../model/observations.ts';
+import type { MemberId } from '../model/raft/types.ts';
+import type { ExistingKeys } from '../model/workload/existing-keys.ts';
+import type { ClusterConfig, ResolvedScenario, SwitchCosts } from '../scenario/config.ts';
+import { apiserverHosts, firstEndpoints } from '../scenario/placement.ts';
+import { startCpuNeighbours } from './cpu-neighbours.ts';
+import { probePeers } from './scrapes/peer-probes.ts';
 
 interface ClusterOptions {
   /** Where members and clients publish their events. Subscribe before the cluster is built. */

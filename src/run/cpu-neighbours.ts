@@ -1,5 +1,5 @@
-import { type Cpu, Program, type Simulator } from '../engine/index.js';
-import type { CpuNeighbours } from '../scenario/config.js';
+import { type Cpu, Program, type Simulator } from '../engine/index.ts';
+import type { CpuNeighbours } from '../scenario/config.ts';
 
 const nothing = (): void => {};
 

@@ -1,5 +1,5 @@
-import type { Prefill } from '../model/etcd/index.js';
-import { countText } from '../words/number.js';
+import type { Prefill } from '../model/etcd/index.ts';
+import { countText } from '../words/number.ts';
 
 /** Describes a database's initial contents: `4,400 events and 1,100 pods, in 24 MB`. Undefined unless they are divided by kind. */
 export function databaseContents({ parts, sizeBytes }: Prefill): string | undefined {

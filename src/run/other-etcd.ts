@@ -1,10 +1,10 @@
-import type { Simulator } from '../engine/index.js';
-import { ClientProgram } from '../model/client/index.js';
-import { NETEM_OFF } from '../model/network/types.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import { DISK_PROFILES } from '../scenario/disks.js';
-import { resolveRaft } from '../scenario/resolve.js';
-import { Cluster, policyNamed } from './cluster.js';
+import type { Simulator } from '../engine/index.ts';
+import { ClientProgram } from '../model/client/index.ts';
+import { NETEM_OFF } from '../model/network/types.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import { DISK_PROFILES } from '../scenario/disks.ts';
+import { resolveRaft } from '../scenario/resolve.ts';
+import { Cluster, policyNamed } from './cluster.ts';
 
 /**
  * Random streams are seeded by name. No scenario can give a host these names, so the main cluster's random numbers are

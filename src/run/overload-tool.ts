@@ -2,13 +2,13 @@
  * Implements the fault `overload`, which floods one member with large reads from a simulated copy of etcd's benchmark tool.
  */
 
-import { Cpu, optionValues, Program } from '../engine/index.js';
-import { type ClientConfig, ClientProgram, type EtcdClient } from '../model/client/index.js';
-import type { FaultEnv, OverloadSize } from '../model/faults/fault.js';
-import { OVERLOAD_OPTIONS } from '../model/faults/overload.js';
-import { NETEM_OFF } from '../model/network/types.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import { type Cluster, policyNamed } from './cluster.js';
+import { Cpu, optionValues, Program } from '../engine/index.ts';
+import { type ClientConfig, ClientProgram, type EtcdClient } from '../model/client/index.ts';
+import type { FaultEnv, OverloadSize } from '../model/faults/fault.ts';
+import { OVERLOAD_OPTIONS } from '../model/faults/overload.ts';
+import { NETEM_OFF } from '../model/network/types.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import { type Cluster, policyNamed } from './cluster.ts';
 
 interface Load extends Omit<OverloadSize, 'valueBytes'> {
   /** Total reads per client; 0 means until the tool is stopped. */

@@ -6,8 +6,8 @@
  * (defaultMaxCallSendMsgSize), quota.go (MaxQuotaBytes); Red Hat OpenShift, "Performance considerations for etcd".
  */
 
-import { ETCD_ERRORS } from '../model/api/index.js';
-import type { MemberSetting, ResolvedScenario } from '../scenario/config.js';
+import { ETCD_ERRORS } from '../model/api/index.ts';
+import type { MemberSetting, ResolvedScenario } from '../scenario/config.ts';
 
 const MIB = 2 ** 20;
 /** etcd warns if --max-request-bytes is higher, and some releases cannot read a WAL record of this size. */

@@ -1,5 +1,5 @@
-import type { Member } from '../model/etcd/index.js';
-import type { Cluster } from './cluster.js';
+import type { Member } from '../model/etcd/index.ts';
+import type { Cluster } from './cluster.ts';
 
 /** How often the cluster is checked while it starts, µs. */
 const POLL_INTERVAL_US = 10_000;

@@ -3,9 +3,9 @@
  * with the run's metrics, so that a summary of many runs can point them out (explain/sweep/condition-notes.ts).
  */
 
-import { isObject } from '../engine/shape.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import { kindsInRun, type MemberKinds } from '../scenario/member-kinds.js';
+import { isObject } from '../engine/shape.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import { kindsInRun, type MemberKinds } from '../scenario/member-kinds.ts';
 
 export interface StartConditions {
   /** Set if the scenario names no leader, and its members are not interchangeable. */

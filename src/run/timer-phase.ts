@@ -9,9 +9,9 @@
  * therefore gives exactly the same run as without the skip. Lease renewals need no skip: their workload asks for `phaseUs`.
  */
 
-import { type Process, sleep } from '../engine/index.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import type { Cluster } from './cluster.js';
+import { type Process, sleep } from '../engine/index.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import type { Cluster } from './cluster.ts';
 
 /** The skips are spread over at least this range, which most round periods divide evenly. */
 const RANGE_US = 60_000_000;

@@ -5,11 +5,11 @@
  * Example: `{"t0": 1.5, "t1": 1.52, "c": 3, "m": "Range", "key": "/registry/pods/"}` is a Range by client 3, from 1.5 to 1.52 s.
  */
 
-import type { TraceRecord } from '../model/workload/index.js';
-import { isUnknownRequest } from '../model/workload/trace-replay/recorded-request.js';
-import { builtInWorkload } from '../scenario/built-ins.js';
-import type { ResolvedScenario } from '../scenario/config.js';
-import { jsonProblem } from '../words/json-problem.js';
+import type { TraceRecord } from '../model/workload/index.ts';
+import { isUnknownRequest } from '../model/workload/trace-replay/recorded-request.ts';
+import { builtInWorkload } from '../scenario/built-ins.ts';
+import type { ResolvedScenario } from '../scenario/config.ts';
+import { jsonProblem } from '../words/json-problem.ts';
 
 /** A recording that cannot be read. */
 export class BadTrace extends Error {

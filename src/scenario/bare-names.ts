@@ -9,7 +9,7 @@
  * leader with 30 s. In `[pick-leader, { name: pick-leader, poll-interval: 1s }]`, the first value has the default of 5 s.
  */
 
-import { isMap, type KeyPath, type PathSegment, valueAt, withValueAt } from './path.js';
+import { isMap, type KeyPath, type PathSegment, valueAt, withValueAt } from './path.ts';
 
 /** The keys that take a bare name, each with the path of that name inside the key's map. */
 const NAME_PATHS: ReadonlyMap<PathSegment | undefined, KeyPath> = new Map([

@@ -6,13 +6,13 @@
  * The scenario cannot hold the declaration itself. It is plain data, which is sent to threads and hashed for the cache.
  */
 
-import { type ChoiceConfig, type OptionDeclarations, type OptionValues, optionValues } from '../engine/index.js';
-import type { BalancerConfig } from '../model/client/config.js';
-import { balancers, type PickerPolicy } from '../model/client/index.js';
-import { type Fault, type FaultConfig, faults } from '../model/faults/index.js';
-import { type Workload, type WorkloadConfig, workloads } from '../model/workload/index.js';
-import { type Choices, SHIPPED_CHOICES } from './choices.js';
-import type { ScenarioFile } from './schema.js';
+import { type ChoiceConfig, type OptionDeclarations, type OptionValues, optionValues } from '../engine/index.ts';
+import type { BalancerConfig } from '../model/client/config.ts';
+import { balancers, type PickerPolicy } from '../model/client/index.ts';
+import { type Fault, type FaultConfig, faults } from '../model/faults/index.ts';
+import { type Workload, type WorkloadConfig, workloads } from '../model/workload/index.ts';
+import { type Choices, SHIPPED_CHOICES } from './choices.ts';
+import type { ScenarioFile } from './schema.ts';
 
 /** The declaration of a built-in, with the values that the scenario gives its options: converted, and with defaults filled in. */
 type Resolved<Declaration> = Declaration & { readonly values: OptionValues<OptionDeclarations> };

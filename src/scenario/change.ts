@@ -1,9 +1,9 @@
 /* Edits a scenario as plain data, for commands that try out variations of it. */
 
-import { invariant } from '../engine/index.js';
-import { readYamlValue } from './document.js';
-import { formatPath, type KeyPath, parsePath, valueAt, withoutValueAt, withValueAt } from './path.js';
-import type { Setting } from './settings.js';
+import { invariant } from '../engine/index.ts';
+import { readYamlValue } from './document.ts';
+import { formatPath, type KeyPath, parsePath, valueAt, withoutValueAt, withValueAt } from './path.ts';
+import type { Setting } from './settings.ts';
 
 /** A scenario as plain data, as its file has it. */
 export type Document = Readonly<Record<string, unknown>>;

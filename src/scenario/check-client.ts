@@ -3,10 +3,10 @@
  * problem.
  */
 
-import { MIN_KEEPALIVE_US } from '../model/client/release.js';
-import { durationText } from '../words/duration.js';
-import { type CheckContext, checkName } from './check-context.js';
-import { type KeyPath, valueAt } from './path.js';
+import { MIN_KEEPALIVE_US } from '../model/client/release.ts';
+import { durationText } from '../words/duration.ts';
+import { type CheckContext, checkName } from './check-context.ts';
+import { type KeyPath, valueAt } from './path.ts';
 
 const PATH: KeyPath = ['client', 'endpoints'];
 

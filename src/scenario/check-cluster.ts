@@ -5,17 +5,17 @@
  * In a `CheckContext`, `data` is the scenario as written, `file` has its parsed values, and `add` reports a problem.
  */
 
-import { optionProblems, optionValues } from '../engine/index.js';
-import type { RaftSettings } from '../model/etcd/config.js';
-import { valueBytes } from '../model/etcd/database/prefill.js';
-import { MAX_ELECTION_TIMEOUT_US, minHeartbeatsPerTimeout } from '../model/etcd/election-timer.js';
-import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
-import { countedInDigits } from '../words/number.js';
-import { type CheckContext, checkName } from './check-context.js';
-import { checkChoice } from './check-options.js';
-import { DEFAULT_VERSION, type MemberFile } from './cluster.js';
-import { type KeyPath, valueAt } from './path.js';
-import { resolvePrefill, resolveRaft } from './resolve.js';
+import { optionProblems, optionValues } from '../engine/index.ts';
+import type { RaftSettings } from '../model/etcd/config.ts';
+import { valueBytes } from '../model/etcd/database/prefill.ts';
+import { MAX_ELECTION_TIMEOUT_US, minHeartbeatsPerTimeout } from '../model/etcd/election-timer.ts';
+import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.ts';
+import { countedInDigits } from '../words/number.ts';
+import { type CheckContext, checkName } from './check-context.ts';
+import { checkChoice } from './check-options.ts';
+import { DEFAULT_VERSION, type MemberFile } from './cluster.ts';
+import { type KeyPath, valueAt } from './path.ts';
+import { resolvePrefill, resolveRaft } from './resolve.ts';
 
 /** The shortest retention of periodic compaction, whose timer fires ten times per retention period. */
 const MIN_RETENTION_US = 1_000_000;

@@ -8,10 +8,10 @@
  * more memory than anything else, so the warning points at the stream's rate.
  */
 
-import { countText, roughSize } from '../words/number.js';
-import type { ResolvedScenario } from './config.js';
-import { type Demand, demandOf, HEAP_BYTES } from './demand.js';
-import type { Problem } from './issues.js';
+import { countText, roughSize } from '../words/number.ts';
+import type { ResolvedScenario } from './config.ts';
+import { type Demand, demandOf, HEAP_BYTES } from './demand.ts';
+import type { Problem } from './issues.ts';
 
 /** Node's heap limit on a 64-bit machine with 16 GB of memory or more. */
 export const USUAL_HEAP_BYTES = 4.3e9;

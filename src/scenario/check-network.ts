@@ -3,13 +3,13 @@
  * `CheckContext`, `file` has the scenario's parsed values, and `add` reports a problem.
  */
 
-import { effectiveLossRatio } from '../model/network/correlated-loss.js';
-import type { NetemConfig } from '../model/network/types.js';
-import { listed } from '../words/list.js';
-import { type CheckContext, checkName } from './check-context.js';
-import type { NetworkFile } from './network.js';
-import type { KeyPath } from './path.js';
-import { betweenZones, MONITOR_HOST, matrixEntry } from './resolve-network.js';
+import { effectiveLossRatio } from '../model/network/correlated-loss.ts';
+import type { NetemConfig } from '../model/network/types.ts';
+import { listed } from '../words/list.ts';
+import { type CheckContext, checkName } from './check-context.ts';
+import type { NetworkFile } from './network.ts';
+import type { KeyPath } from './path.ts';
+import { betweenZones, MONITOR_HOST, matrixEntry } from './resolve-network.ts';
 
 export function checkNetwork(context: CheckContext): void {
   const { file, hosts } = context;

@@ -3,11 +3,11 @@
  * are not used with `shared-disk`. A sweep reports such a setting only if it is disabled in every cell (sweep/axis-errors.ts).
  */
 
-import { optionProblems, optionValues } from '../engine/index.js';
-import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.js';
-import type { CheckContext } from './check-context.js';
-import { lineToPaste, type SettingExample } from './examples.js';
-import { isMap, type KeyPath, parsePath, valueAt } from './path.js';
+import { optionProblems, optionValues } from '../engine/index.ts';
+import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.ts';
+import type { CheckContext } from './check-context.ts';
+import { lineToPaste, type SettingExample } from './examples.ts';
+import { isMap, type KeyPath, parsePath, valueAt } from './path.ts';
 
 /** Settings that are disabled for one reason. Those that the scenario does not write are ignored. */
 interface Disabled {

@@ -13,11 +13,11 @@ import {
   optionProblems,
   readValue,
   type WrittenOptions,
-} from '../engine/index.js';
-import { type CheckContext, checkName } from './check-context.js';
-import { printable } from './error.js';
-import { problemOf } from './issues.js';
-import { type KeyPath, valueAt } from './path.js';
+} from '../engine/index.ts';
+import { type CheckContext, checkName } from './check-context.ts';
+import { printable } from './error.ts';
+import { problemOf } from './issues.ts';
+import { type KeyPath, valueAt } from './path.ts';
 
 /** Where a map of options is in the scenario. */
 interface OptionPlace {

@@ -5,12 +5,12 @@
  * not merged key by key. So giving m1 `egress: { loss: 1% }` also removes the delay that all members have.
  */
 
-import { listed } from '../words/list.js';
-import type { CheckContext } from './check-context.js';
-import { lineToPaste } from './examples.js';
-import { formatPath, isMap, type KeyPath, valueAt } from './path.js';
-import { MONITOR_HOST } from './resolve-network.js';
-import { VOLUME_TYPES } from './volumes.js';
+import { listed } from '../words/list.ts';
+import type { CheckContext } from './check-context.ts';
+import { lineToPaste } from './examples.ts';
+import { formatPath, isMap, type KeyPath, valueAt } from './path.ts';
+import { MONITOR_HOST } from './resolve-network.ts';
+import { VOLUME_TYPES } from './volumes.ts';
 
 /** A key that chooses a preset, and the keys whose values that preset brings along. */
 const SET_BY_PRESET: Readonly<Record<string, readonly string[]>> = {

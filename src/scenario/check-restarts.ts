@@ -1,13 +1,13 @@
-import { optionProblems, optionValues } from '../engine/index.js';
-import type { RaftSettings } from '../model/etcd/config.js';
-import { refusedTimeouts } from '../model/etcd/election-timer.js';
-import { changesOf } from '../model/faults/operator.js';
-import { restartMember } from '../model/faults/restart.js';
-import { rollingRestart } from '../model/faults/rolling-restart.js';
-import { checkTimeouts } from './check-cluster.js';
-import type { CheckContext } from './check-context.js';
-import { DEFAULT_VERSION } from './cluster.js';
-import { resolveRaft } from './resolve.js';
+import { optionProblems, optionValues } from '../engine/index.ts';
+import type { RaftSettings } from '../model/etcd/config.ts';
+import { refusedTimeouts } from '../model/etcd/election-timer.ts';
+import { changesOf } from '../model/faults/operator.ts';
+import { restartMember } from '../model/faults/restart.ts';
+import { rollingRestart } from '../model/faults/rolling-restart.ts';
+import { checkTimeouts } from './check-cluster.ts';
+import type { CheckContext } from './check-context.ts';
+import { DEFAULT_VERSION } from './cluster.ts';
+import { resolveRaft } from './resolve.ts';
 
 /**
  * A restart in a scenario's `faults` may change a member's flags. Reports Raft timeouts with which etcd would refuse to start.

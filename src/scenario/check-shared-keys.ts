@@ -4,17 +4,17 @@
  * model/workload/mixed/key-layout.ts decides which size holds.
  */
 
-import { optionProblems } from '../engine/index.js';
-import { groupsOf } from '../model/etcd/database/prefill.js';
-import { keyLength } from '../model/etcd/storage/population.js';
-import type { PrefilledKeys } from '../model/workload/existing-keys.js';
-import { covers, DEFAULT_VALUE_BYTES, type DeclaredKeys, KeyLayout } from '../model/workload/mixed/key-layout.js';
-import { OPERATIONS } from '../model/workload/mixed/operations.js';
-import { declaredKeysOf, type StreamChoice } from '../model/workload/mixed/stream.js';
-import type { CheckContext } from './check-context.js';
-import { lineToPaste } from './examples.js';
-import type { Problem } from './issues.js';
-import { resolvePrefill } from './resolve.js';
+import { optionProblems } from '../engine/index.ts';
+import { groupsOf } from '../model/etcd/database/prefill.ts';
+import { keyLength } from '../model/etcd/storage/population.ts';
+import type { PrefilledKeys } from '../model/workload/existing-keys.ts';
+import { covers, DEFAULT_VALUE_BYTES, type DeclaredKeys, KeyLayout } from '../model/workload/mixed/key-layout.ts';
+import { OPERATIONS } from '../model/workload/mixed/operations.ts';
+import { declaredKeysOf, type StreamChoice } from '../model/workload/mixed/stream.ts';
+import type { CheckContext } from './check-context.ts';
+import { lineToPaste } from './examples.ts';
+import type { Problem } from './issues.ts';
+import { resolvePrefill } from './resolve.ts';
 
 /** The size of prefilled values is derived from the database size, so it counts as equal to a stream's within this ratio. */
 const PREFILL_TOLERANCE = 0.25;

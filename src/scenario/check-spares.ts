@@ -1,4 +1,4 @@
-import type { CheckContext } from './check-context.js';
+import type { CheckContext } from './check-context.ts';
 
 /** A spare member starts outside the cluster, so it cannot be the first leader. Only a spare or removed member can be added. */
 export function checkSpares({ file, members, add }: CheckContext): void {

@@ -3,11 +3,11 @@
  * decides which options there are, so the usual check cannot run. But the unknown key is often the missing one under another name.
  */
 
-import type { CheckContext } from './check-context.js';
-import type { Choice } from './choices.js';
-import { keyByOtherName } from './guessed-keys.js';
-import { problemOf } from './issues.js';
-import { isMap, type KeyPath, valueAt } from './path.js';
+import type { CheckContext } from './check-context.ts';
+import type { Choice } from './choices.ts';
+import { keyByOtherName } from './guessed-keys.ts';
+import { problemOf } from './issues.ts';
+import { isMap, type KeyPath, valueAt } from './path.ts';
 
 interface ChoosingMap {
   readonly path: KeyPath;

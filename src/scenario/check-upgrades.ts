@@ -1,6 +1,6 @@
-import { clusterVersionOf, ETCD_VERSIONS, type EtcdVersion, refusedRelease } from '../model/etcd/index.js';
-import type { CheckContext } from './check-context.js';
-import { DEFAULT_VERSION } from './cluster.js';
+import { clusterVersionOf, ETCD_VERSIONS, type EtcdVersion, refusedRelease } from '../model/etcd/index.ts';
+import type { CheckContext } from './check-context.ts';
+import { DEFAULT_VERSION } from './cluster.ts';
 
 /** Reports the first restart with a `version` that etcd would refuse. Cases that depend on the run are refused at run time. */
 export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): void {

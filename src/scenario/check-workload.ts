@@ -5,30 +5,30 @@
  * reports a problem.
  */
 
-import { type OptionValues, optionProblems, optionValues } from '../engine/index.js';
-import { fullVersionOf, patchOf } from '../model/etcd/release.js';
+import { type OptionValues, optionProblems, optionValues } from '../engine/index.ts';
+import { fullVersionOf, patchOf } from '../model/etcd/release.ts';
 import {
   ELECTION_OPTIONS,
   type LeaderElectionConfig,
   RETRY_JITTER_RATIO,
-} from '../model/workload/apiserver/leader-elector.js';
-import { KUBERNETES_RELEASES } from '../model/workload/apiserver/release.js';
-import { MAX_EXISTING_KEYS } from '../model/workload/existing-keys.js';
-import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
-import { mixed } from '../model/workload/mixed/index.js';
-import { OPERATIONS } from '../model/workload/mixed/operations.js';
-import { STREAM_OPTIONS, type StreamChoice } from '../model/workload/mixed/stream.js';
-import { OPERATION_OPTIONS } from '../model/workload/operation-source.js';
-import { durationText } from '../words/duration.js';
-import { countText } from '../words/number.js';
-import { type CheckContext, checkName } from './check-context.js';
-import { checkChoice, checkOptions } from './check-options.js';
-import { checkSharedKeys } from './check-shared-keys.js';
-import { checkStrayKeys } from './check-stray-keys.js';
-import { namesOf } from './choices.js';
-import { DEFAULT_VERSION } from './cluster.js';
-import { isMap, valueAt } from './path.js';
-import { resolveRaft, resolveRelease } from './resolve.js';
+} from '../model/workload/apiserver/leader-elector.ts';
+import { KUBERNETES_RELEASES } from '../model/workload/apiserver/release.ts';
+import { MAX_EXISTING_KEYS } from '../model/workload/existing-keys.ts';
+import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.ts';
+import { mixed } from '../model/workload/mixed/index.ts';
+import { OPERATIONS } from '../model/workload/mixed/operations.ts';
+import { STREAM_OPTIONS, type StreamChoice } from '../model/workload/mixed/stream.ts';
+import { OPERATION_OPTIONS } from '../model/workload/operation-source.ts';
+import { durationText } from '../words/duration.ts';
+import { countText } from '../words/number.ts';
+import { type CheckContext, checkName } from './check-context.ts';
+import { checkChoice, checkOptions } from './check-options.ts';
+import { checkSharedKeys } from './check-shared-keys.ts';
+import { checkStrayKeys } from './check-stray-keys.ts';
+import { namesOf } from './choices.ts';
+import { DEFAULT_VERSION } from './cluster.ts';
+import { isMap, valueAt } from './path.ts';
+import { resolveRaft, resolveRelease } from './resolve.ts';
 
 /** Checks the workload and the balancer with their options, and that the run ends. */
 export function checkWorkload(context: CheckContext): void {

@@ -1,22 +1,22 @@
 /* Runs all checks on a scenario's plain data. Each check adds its errors and warnings to one list of *problems*. */
 
-import { inCurrentForm } from '../migrations/scenario.js';
-import { checkEndpoints, checkKeepalive } from './check-client.js';
-import { checkCluster } from './check-cluster.js';
-import { type AssertionProblem, checkContext, type FileProblem } from './check-context.js';
-import { checkFaults, checkQuorum } from './check-faults.js';
-import { checkNetwork } from './check-network.js';
-import { checkNoEffect } from './check-no-effect.js';
-import { checkReplaced } from './check-replaced.js';
-import { checkRestarts } from './check-restarts.js';
-import { checkSpares } from './check-spares.js';
-import { checkUpgrades } from './check-upgrades.js';
-import { checkWarmUp, checkWorkload } from './check-workload.js';
-import { type Choices, SHIPPED_CHOICES } from './choices.js';
-import { type Problem, problemOf } from './issues.js';
-import { withPatchesApart } from './releases.js';
-import { readSections, type ScenarioFile } from './schema.js';
-import { withStandardSpelling } from './spelling.js';
+import { inCurrentForm } from '../migrations/scenario.ts';
+import { checkEndpoints, checkKeepalive } from './check-client.ts';
+import { checkCluster } from './check-cluster.ts';
+import { type AssertionProblem, checkContext, type FileProblem } from './check-context.ts';
+import { checkFaults, checkQuorum } from './check-faults.ts';
+import { checkNetwork } from './check-network.ts';
+import { checkNoEffect } from './check-no-effect.ts';
+import { checkReplaced } from './check-replaced.ts';
+import { checkRestarts } from './check-restarts.ts';
+import { checkSpares } from './check-spares.ts';
+import { checkUpgrades } from './check-upgrades.ts';
+import { checkWarmUp, checkWorkload } from './check-workload.ts';
+import { type Choices, SHIPPED_CHOICES } from './choices.ts';
+import { type Problem, problemOf } from './issues.ts';
+import { withPatchesApart } from './releases.ts';
+import { readSections, type ScenarioFile } from './schema.ts';
+import { withStandardSpelling } from './spelling.ts';
 
 export interface Checks {
   /** The balancers, variants, faults and workloads that may be named; default: the built-in ones. */

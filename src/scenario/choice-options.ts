@@ -5,12 +5,12 @@
  * robin. When a sweep varies the balancer, such an option applies only to the balancers that have it. The same holds for variants.
  */
 
-import type { OptionDeclaration } from '../engine/index.js';
-import { STOCK_ETCD } from '../model/etcd/variant.js';
-import { listed } from '../words/list.js';
-import type { Choices } from './choices.js';
-import { CLIENT } from './client.js';
-import { type KeyPath, parsePath, startsWith, valueAt, withoutValueAt } from './path.js';
+import type { OptionDeclaration } from '../engine/index.ts';
+import { STOCK_ETCD } from '../model/etcd/variant.ts';
+import { listed } from '../words/list.ts';
+import type { Choices } from './choices.ts';
+import { CLIENT } from './client.ts';
+import { type KeyPath, parsePath, startsWith, valueAt, withoutValueAt } from './path.ts';
 
 export const CHOICE_KINDS = ['balancer', 'variant'] as const;
 export type ChoiceKind = (typeof CHOICE_KINDS)[number];

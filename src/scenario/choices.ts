@@ -1,8 +1,8 @@
-import type { NamedOptions } from '../engine/index.js';
-import { balancers } from '../model/client/balancers/index.js';
-import { type DecisionName, STOCK_ETCD } from '../model/etcd/variant.js';
-import { type Fault, faults } from '../model/faults/index.js';
-import { type Workload, workloads } from '../model/workload/index.js';
+import type { NamedOptions } from '../engine/index.ts';
+import { balancers } from '../model/client/balancers/index.ts';
+import { type DecisionName, STOCK_ETCD } from '../model/etcd/variant.ts';
+import { type Fault, faults } from '../model/faults/index.ts';
+import { type Workload, workloads } from '../model/workload/index.ts';
 
 /** A balancer, variant, fault or workload that scenarios can name: one that ships or a plug-in. */
 export interface Choice extends NamedOptions {

@@ -5,11 +5,11 @@
  * `derived(type, convert)` converts a value after parsing. `optional` says in words what applies if a key is omitted.
  */
 
-import type { BalancerChoice, NamedOptions } from '../engine/index.js';
-import { balancers } from '../model/client/balancers/index.js';
-import { cpuTime, declareKey, derived, duration, flag, map, positiveDuration, ratio, wholeNumber } from './declare.js';
-import { distribution } from './distribution.js';
-import { patch, version } from './releases.js';
+import type { BalancerChoice, NamedOptions } from '../engine/index.ts';
+import { balancers } from '../model/client/balancers/index.ts';
+import { cpuTime, declareKey, derived, duration, flag, map, positiveDuration, ratio, wholeNumber } from './declare.ts';
+import { distribution } from './distribution.ts';
+import { patch, version } from './releases.ts';
 
 /** Like `declareKey`, for a key that names one of `choices`. Editors offer these names, and plug-ins may add others. */
 export function choiceOf(choices: readonly NamedOptions[]) {

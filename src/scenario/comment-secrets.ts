@@ -1,7 +1,7 @@
 /* Hides the secrets of URLs in a scenario's comments. Manifests, journals, reports and links all carry a scenario's text. */
 
 import { CST, Lexer } from 'yaml';
-import { HIDDEN, withoutSecrets } from '../words/address.js';
+import { HIDDEN, withoutSecrets } from '../words/address.ts';
 
 /** The login of an address without a scheme, as in `bob:password@host`. An image's digest is none. */
 const BARE_LOGIN = /(?<![\w/.:-])[\w.-]+:[^\s@/]{1,200}@(?!sha256:)(?=[\w[])/g;

@@ -1,7 +1,7 @@
 /* The configuration of one simulation, as it results from a scenario file. */
 
-import type { WakeUp, WrittenOptions } from '../engine/index.js';
-import type { ClientConfig } from '../model/client/config.js';
+import type { WakeUp, WrittenOptions } from '../engine/index.ts';
+import type { ClientConfig } from '../model/client/config.ts';
 import type {
   CpuCosts,
   DiskConfig,
@@ -9,12 +9,12 @@ import type {
   RaftSettings,
   ReleaseConfig,
   TlsRoundTrips,
-} from '../model/etcd/config.js';
-import type { Prefill } from '../model/etcd/database/prefill.js';
-import type { FaultConfig } from '../model/faults/config.js';
-import type { HostConfig, NetworkConfig } from '../model/network/types.js';
-import type { WorkloadConfig } from '../model/workload/config.js';
-import type { Requested } from './on-request.js';
+} from '../model/etcd/config.ts';
+import type { Prefill } from '../model/etcd/database/prefill.ts';
+import type { FaultConfig } from '../model/faults/config.ts';
+import type { HostConfig, NetworkConfig } from '../model/network/types.ts';
+import type { WorkloadConfig } from '../model/workload/config.ts';
+import type { Requested } from './on-request.ts';
 
 /** A scenario with all defaults filled in, and with quantities such as `15ms` converted to numbers. */
 export interface ResolvedScenario {

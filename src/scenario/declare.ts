@@ -13,7 +13,7 @@ import type {
   OptionDeclarations,
   OptionType,
   OptionValue,
-} from '../engine/index.js';
+} from '../engine/index.ts';
 
 /** A key's default and bounds. `optional` says in words what applies if the key is omitted; `above` is an exclusive minimum. */
 type Details = Partial<Pick<OptionDeclaration, 'default' | 'optional'>> & {

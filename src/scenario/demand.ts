@@ -5,12 +5,12 @@
  * *callers* each wait for a response before they send again.
  */
 
-import { type OptionValues, optionValues } from '../engine/index.js';
-import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
-import { OPERATIONS } from '../model/workload/mixed/operations.js';
-import { builtInWorkload } from './built-ins.js';
-import type { ResolvedScenario } from './config.js';
-import type { KeyPath } from './path.js';
+import { type OptionValues, optionValues } from '../engine/index.ts';
+import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.ts';
+import { OPERATIONS } from '../model/workload/mixed/operations.ts';
+import { builtInWorkload } from './built-ins.ts';
+import type { ResolvedScenario } from './config.ts';
+import type { KeyPath } from './path.ts';
 
 /** One stream of a workload's requests, as far as memory depends on it. Absent numbers are 0, and absent limits infinite. */
 export interface Demand {

@@ -6,11 +6,11 @@
  * omitted.
  */
 
-import { type DurationDistribution, type HistogramBucket, meanUs } from '../engine/index.js';
-import type { DiskConfig } from '../model/etcd/config.js';
-import { cpuTime, declareKey, derived, map, ratio, size, wholeNumber } from './declare.js';
-import { distribution } from './distribution.js';
-import { iopsProblem, VOLUME_TYPES, volumeDisk } from './volumes.js';
+import { type DurationDistribution, type HistogramBucket, meanUs } from '../engine/index.ts';
+import type { DiskConfig } from '../model/etcd/config.ts';
+import { cpuTime, declareKey, derived, map, ratio, size, wholeNumber } from './declare.ts';
+import { distribution } from './distribution.ts';
+import { iopsProblem, VOLUME_TYPES, volumeDisk } from './volumes.ts';
 
 /** Declares a key whose value describes a cloud volume, and is converted to a disk with that volume's limits. */
 const volumeKey = declareKey(

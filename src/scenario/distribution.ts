@@ -5,9 +5,9 @@
  * converts a value after parsing. In a map with `isLayer`, every key may be omitted.
  */
 
-import type { Complain, DurationDistribution, HistogramBucket } from '../engine/index.js';
-import { declareKey, derived, duration, map, number, positiveDuration, wholeNumber } from './declare.js';
-import { pastedHistogram, pastedProblem } from './pasted-histogram.js';
+import type { Complain, DurationDistribution, HistogramBucket } from '../engine/index.ts';
+import { declareKey, derived, duration, map, number, positiveDuration, wholeNumber } from './declare.ts';
+import { pastedHistogram, pastedProblem } from './pasted-histogram.ts';
 
 const INFINITE = derived({ type: 'one-of', words: ['+Inf', 'Infinity'] }, () => Number.POSITIVE_INFINITY);
 

@@ -1,7 +1,7 @@
 /* Errors in a scenario file or its flags, and how they are printed. */
 
-import { withoutSecrets } from '../words/address.js';
-import { COLUMNS } from '../words/lines.js';
+import { withoutSecrets } from '../words/address.ts';
+import { COLUMNS } from '../words/lines.ts';
 
 export interface ScenarioError {
   readonly place: ErrorPlace;

@@ -1,5 +1,5 @@
-import type { CpuCosts, EtcdVersion } from '../model/etcd/config.js';
-import { CPU_COSTS, type RaftFile } from './cluster.js';
+import type { CpuCosts, EtcdVersion } from '../model/etcd/config.ts';
+import { CPU_COSTS, type RaftFile } from './cluster.ts';
 
 /** Flags whose defaults differ from those in cluster.ts. */
 export const RAFT_BY_VERSION: Readonly<Record<EtcdVersion, RaftFile>> = {

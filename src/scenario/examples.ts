@@ -6,10 +6,10 @@
  */
 
 import { stringify } from 'yaml';
-import { type OptionDeclaration, type OptionDeclarations, type OptionType, readValue } from '../engine/index.js';
-import { shellWord } from '../words/shell.js';
-import type { ErrorPlace } from './error.js';
-import { formatPath, isMap, type KeyPath } from './path.js';
+import { type OptionDeclaration, type OptionDeclarations, type OptionType, readValue } from '../engine/index.ts';
+import { shellWord } from '../words/shell.ts';
+import type { ErrorPlace } from './error.ts';
+import { formatPath, isMap, type KeyPath } from './path.ts';
 
 /** A setting with a value that it may have. */
 export interface SettingExample {

@@ -5,13 +5,13 @@
  * Example: if m4 and m5 are in the zone b, `target: b` means `target: m4, zone: true`.
  */
 
-import type { FaultConfig } from '../model/faults/index.js';
-import { partition } from '../model/faults/partition.js';
-import { listed } from '../words/list.js';
-import { type CheckContext, checkName } from './check-context.js';
-import type { KeyPath } from './path.js';
-import { zoneOfHost } from './resolve-network.js';
-import type { FaultFile, ValidSections } from './schema.js';
+import type { FaultConfig } from '../model/faults/index.ts';
+import { partition } from '../model/faults/partition.ts';
+import { listed } from '../words/list.ts';
+import { type CheckContext, checkName } from './check-context.ts';
+import type { KeyPath } from './path.ts';
+import { zoneOfHost } from './resolve-network.ts';
+import type { FaultFile, ValidSections } from './schema.ts';
 
 const ROLES: readonly string[] = ['leader', 'follower'];
 

@@ -1,6 +1,6 @@
-import { Streams, sampler } from '../engine/index.js';
-import type { FaultConfig } from '../model/faults/config.js';
-import type { ResolvedScenario } from './config.js';
+import { Streams, sampler } from '../engine/index.ts';
+import type { FaultConfig } from '../model/faults/config.ts';
+import type { ResolvedScenario } from './config.ts';
 
 /**
  * Draws a start time for each fault that has a range of times (`drawnAt`). The draws depend only on the seed and on

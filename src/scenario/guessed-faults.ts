@@ -3,12 +3,12 @@
  * file only supplies their hints. The most similar name, `replace-member`, would run without complaint and do something else.
  */
 
-import type { CheckContext } from './check-context.js';
-import { printable } from './error.js';
-import { lineToPaste, type SettingExample } from './examples.js';
-import type { Problem } from './issues.js';
-import { type KeyPath, valueAt } from './path.js';
-import type { FaultFile } from './schema.js';
+import type { CheckContext } from './check-context.ts';
+import { printable } from './error.ts';
+import { lineToPaste, type SettingExample } from './examples.ts';
+import type { Problem } from './issues.ts';
+import { type KeyPath, valueAt } from './path.ts';
+import type { FaultFile } from './schema.ts';
 
 /** The guessed names for each value of the option `change` of `change-members`, in lower case and without separators. */
 const NAMES_BY_CHANGE: Readonly<Record<string, RegExp>> = {

@@ -3,12 +3,12 @@
  * this file only supplies their hints.
  */
 
-import { readValue } from '../engine/index.js';
-import { exactDuration } from '../words/duration.js';
-import { SHIPPED_CHOICES } from './choices.js';
-import type { SettingExample } from './examples.js';
-import { optionAt } from './option-at.js';
-import { isMap, type KeyPath, valueAt } from './path.js';
+import { readValue } from '../engine/index.ts';
+import { exactDuration } from '../words/duration.ts';
+import { SHIPPED_CHOICES } from './choices.ts';
+import type { SettingExample } from './examples.ts';
+import { optionAt } from './option-at.ts';
+import { isMap, type KeyPath, valueAt } from './path.ts';
 
 /** A key that does not exist. */
 export interface UnknownKey {

@@ -3,14 +3,14 @@
  * paste. `data` is the whole scenario as plain data, and `place` says whether the value came from the file or from a flag.
  */
 
-import { nearest, type OptionProblem, readValue } from '../engine/index.js';
-import { withoutSecrets } from '../words/address.js';
-import { type ErrorPlace, printable, type ScenarioError } from './error.js';
-import { lineToPaste, type SettingExample, yamlLine } from './examples.js';
-import { keyByOtherName, type Translation, translationOf, type UnknownKey } from './guessed-keys.js';
-import { listItemPath } from './list-item-path.js';
-import { formatPath, isMap, type KeyPath, startsWith, valueAt } from './path.js';
-import { SCENARIO } from './schema.js';
+import { nearest, type OptionProblem, readValue } from '../engine/index.ts';
+import { withoutSecrets } from '../words/address.ts';
+import { type ErrorPlace, printable, type ScenarioError } from './error.ts';
+import { lineToPaste, type SettingExample, yamlLine } from './examples.ts';
+import { keyByOtherName, type Translation, translationOf, type UnknownKey } from './guessed-keys.ts';
+import { listItemPath } from './list-item-path.ts';
+import { formatPath, isMap, type KeyPath, startsWith, valueAt } from './path.ts';
+import { SCENARIO } from './schema.ts';
 import {
   examplesFor,
   isWeight,
@@ -19,7 +19,7 @@ import {
   type Suggestion,
   suggestionsFor,
   withRequiredKeys,
-} from './suggestions.js';
+} from './suggestions.ts';
 
 /** A problem with its path, before its line and column are looked up. */
 export interface Problem {

@@ -9,9 +9,9 @@ import {
   type OptionDeclaration,
   type OptionType,
   quantityPattern,
-} from '../engine/index.js';
-import { FULL_RELEASE, RELEASES } from './releases.js';
-import { SCENARIO } from './schema.js';
+} from '../engine/index.ts';
+import { FULL_RELEASE, RELEASES } from './releases.ts';
+import { SCENARIO } from './schema.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,5 @@
-import { builtInWorkload } from './built-ins.js';
-import type { ResolvedScenario } from './config.js';
+import { builtInWorkload } from './built-ins.ts';
+import type { ResolvedScenario } from './config.ts';
 
 /** The Kubernetes version that the workload simulates, such as `1.20`; undefined for a workload that has no release. */
 export function kubernetesVersion({ workload }: ResolvedScenario): string | undefined {

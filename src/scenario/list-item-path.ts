@@ -5,11 +5,11 @@
  * Example: `fault.at` and `faults.at` both give `faults[0].at`. If the scenario has no faults, a fault has to be added first.
  */
 
-import { nearest } from '../engine/index.js';
-import { SHIPPED_CHOICES } from './choices.js';
-import { exampleAt, type SettingExample } from './examples.js';
-import { containerOf, optionAt } from './option-at.js';
-import { formatPath, isMap, type KeyPath, valueAt, withValueAt } from './path.js';
+import { nearest } from '../engine/index.ts';
+import { SHIPPED_CHOICES } from './choices.ts';
+import { exampleAt, type SettingExample } from './examples.ts';
+import { containerOf, optionAt } from './option-at.ts';
+import { formatPath, isMap, type KeyPath, valueAt, withValueAt } from './path.ts';
 
 export interface ListItemPath {
   /** The corrected path, which includes the item's position. */

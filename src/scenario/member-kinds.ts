@@ -8,14 +8,14 @@
  * [m1] and [m2, m3].
  */
 
-import { groupBy } from '../engine/index.js';
-import { pickFirst } from '../model/client/balancers/pick-first.js';
-import type { FaultConfig } from '../model/faults/config.js';
-import type { HostConfig } from '../model/network/types.js';
-import { builtInWorkload } from './built-ins.js';
-import type { ResolvedScenario } from './config.js';
-import { apiserverHosts, zoneAround } from './placement.js';
-import { votersOf } from './voters.js';
+import { groupBy } from '../engine/index.ts';
+import { pickFirst } from '../model/client/balancers/pick-first.ts';
+import type { FaultConfig } from '../model/faults/config.ts';
+import type { HostConfig } from '../model/network/types.ts';
+import { builtInWorkload } from './built-ins.ts';
+import type { ResolvedScenario } from './config.ts';
+import { apiserverHosts, zoneAround } from './placement.ts';
+import { votersOf } from './voters.ts';
 
 /** The names of the voters of each kind, in the scenario's order. */
 export type MemberKinds = readonly (readonly string[])[];

@@ -6,12 +6,12 @@
  * `names` is a map whose keys the user chooses.
  */
 
-import type { Complain, OptionValues } from '../engine/index.js';
-import type { NetemConfig } from '../model/network/types.js';
-import { NETEM_DISTRIBUTIONS, NETEM_OFF } from '../model/network/types.js';
-import { bitRate, declareKey, derived, duration, map, name, ratio, wholeNumber } from './declare.js';
-import { distribution } from './distribution.js';
-import { LINK_PROFILES, ZONE_MATRICES, type ZoneMatrix } from './places.js';
+import type { Complain, OptionValues } from '../engine/index.ts';
+import type { NetemConfig } from '../model/network/types.ts';
+import { NETEM_DISTRIBUTIONS, NETEM_OFF } from '../model/network/types.ts';
+import { bitRate, declareKey, derived, duration, map, name, ratio, wholeNumber } from './declare.ts';
+import { distribution } from './distribution.ts';
+import { LINK_PROFILES, ZONE_MATRICES, type ZoneMatrix } from './places.ts';
 
 const lossKey = declareKey({
   type: 'any-of',

@@ -1,4 +1,4 @@
-import type { ResolvedScenario } from './config.js';
+import type { ResolvedScenario } from './config.ts';
 
 /**
  * Names the settings that make the members behave unlike any etcd release: `the variant mine` (a plug-in that changes Raft or

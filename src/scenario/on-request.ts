@@ -1,4 +1,4 @@
-import type { WorkloadConfig } from '../model/workload/config.js';
+import type { WorkloadConfig } from '../model/workload/config.ts';
 
 /** The groups of metrics that take extra work, so that a run computes them only on request. */
 export const ON_REQUEST = ['recovery', 'breakdown'] as const;

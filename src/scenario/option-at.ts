@@ -13,12 +13,12 @@ import {
   type Quantity,
   quantityOf,
   readValue,
-} from '../engine/index.js';
-import { choiceOptionAt, chosenName, ownersOf } from './choice-options.js';
-import { type Choices, SHIPPED_CHOICES } from './choices.js';
-import { readYamlValue } from './document.js';
-import { formatPath, type KeyPath, type PathSegment, parsePath, valueAt, withValueAt } from './path.js';
-import { SCENARIO } from './schema.js';
+} from '../engine/index.ts';
+import { choiceOptionAt, chosenName, ownersOf } from './choice-options.ts';
+import { type Choices, SHIPPED_CHOICES } from './choices.ts';
+import { readYamlValue } from './document.ts';
+import { formatPath, type KeyPath, type PathSegment, parsePath, valueAt, withValueAt } from './path.ts';
+import { SCENARIO } from './schema.ts';
 
 /** An option of a scenario: what it may hold, and what it holds. */
 export interface FoundOption {

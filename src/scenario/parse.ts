@@ -13,10 +13,10 @@
  * Example: a file with `cluster: { members: 3 }` and `--set cluster.members=many` gives one error, whose place is that flag.
  */
 
-import { inCurrentForm } from '../migrations/scenario.js';
-import { withHiddenBuiltIns } from './built-ins.js';
-import { checkMemory } from './check-memory.js';
-import { checkData } from './checks.js';
+import { inCurrentForm } from '../migrations/scenario.ts';
+import { withHiddenBuiltIns } from './built-ins.ts';
+import { checkMemory } from './check-memory.ts';
+import { checkData } from './checks.ts';
 import {
   CHOICE_KEYS,
   CHOICE_KINDS,
@@ -24,21 +24,21 @@ import {
   foreignOption,
   kindChosenAt,
   withoutForeignOptions,
-} from './choice-options.js';
-import { SHIPPED_CHOICES } from './choices.js';
-import type { ResolvedScenario } from './config.js';
-import { readDocument } from './document.js';
-import type { ScenarioError } from './error.js';
-import { standardDocument, withFullAxes, withFullPaths } from './find-path.js';
-import { type Problem, toError } from './issues.js';
-import { valueAt } from './path.js';
-import { resolve } from './resolve.js';
-import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.js';
-import { shortNameWarnings, type TypedFlags, usesInAxes, usesInFlags, withOtherMeanings } from './short-names.js';
-import { withStandardSpelling } from './spelling.js';
-import { casesAt, pathsSetBy } from './sweep/cases.js';
-import { isPlugInFile, plugInFilesInAxes } from './sweep/plug-in-files.js';
-import { readSweep, type SweepOptions, type SweepReading } from './sweep/read-sweep.js';
+} from './choice-options.ts';
+import { SHIPPED_CHOICES } from './choices.ts';
+import type { ResolvedScenario } from './config.ts';
+import { readDocument } from './document.ts';
+import type { ScenarioError } from './error.ts';
+import { standardDocument, withFullAxes, withFullPaths } from './find-path.ts';
+import { type Problem, toError } from './issues.ts';
+import { valueAt } from './path.ts';
+import { resolve } from './resolve.ts';
+import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.ts';
+import { shortNameWarnings, type TypedFlags, usesInAxes, usesInFlags, withOtherMeanings } from './short-names.ts';
+import { withStandardSpelling } from './spelling.ts';
+import { casesAt, pathsSetBy } from './sweep/cases.ts';
+import { isPlugInFile, plugInFilesInAxes } from './sweep/plug-in-files.ts';
+import { readSweep, type SweepOptions, type SweepReading } from './sweep/read-sweep.ts';
 
 /** How many problems of the checks are reported at once, at most. */
 const MAX_PROBLEMS = 100;

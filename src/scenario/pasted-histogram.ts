@@ -1,4 +1,4 @@
-import type { HistogramBucket } from '../engine/index.js';
+import type { HistogramBucket } from '../engine/index.ts';
 
 /**
  * Matches `metric{le="0.001"} 557` anywhere in a line, since YAML's `>` joins lines. `metric` may begin with a file name

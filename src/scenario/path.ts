@@ -1,6 +1,6 @@
 /* Paths into a scenario: `network.links[2].loss` as text, `['network', 'links', 2, 'loss']` as a `KeyPath`. */
 
-import { isMap } from '../engine/index.js';
+import { isMap } from '../engine/index.ts';
 
 export type PathSegment = string | number;
 export type KeyPath = readonly PathSegment[];

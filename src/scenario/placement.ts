@@ -1,5 +1,5 @@
-import type { ZoneContents } from '../model/workload/workload.js';
-import type { ResolvedScenario } from './config.js';
+import type { ZoneContents } from '../model/workload/workload.ts';
+import type { ResolvedScenario } from './config.ts';
 
 type Placed = Pick<ResolvedScenario, 'cluster' | 'network'>;
 

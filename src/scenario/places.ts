@@ -1,6 +1,6 @@
 /* Network presets from published measurements: RTTs between regions, and typical kinds of link. */
 
-import type { NetemConfig } from '../model/network/types.js';
+import type { NetemConfig } from '../model/network/types.ts';
 import AWS_REGIONS from './aws-regions.json' with { type: 'json' };
 
 /** Round trips between zones: `[from][to]`, each pair once. */

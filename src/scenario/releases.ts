@@ -1,8 +1,8 @@
 /* Declares the keys `version` and `patch`, with which a scenario selects an etcd release. */
 
-import { isMap } from '../engine/index.js';
-import { ETCD_VERSIONS } from '../model/etcd/release.js';
-import { declareKey, wholeNumber } from './declare.js';
+import { isMap } from '../engine/index.ts';
+import { ETCD_VERSIONS } from '../model/etcd/release.ts';
+import { declareKey, wholeNumber } from './declare.ts';
 
 /** The minor releases. This is a copy, since json-schema.ts uses the array's identity to find the keys that also accept `3.7.1`. */
 export const RELEASES = [...ETCD_VERSIONS] as const;

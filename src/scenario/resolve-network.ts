@@ -1,9 +1,9 @@
 /* Turns a scenario's parsed `network` section into the hosts, links and zone latencies of the simulated network. */
 
-import { type HostConfig, NETEM_OFF, type NetemConfig, type NetworkConfig } from '../model/network/types.js';
-import type { MemberFile } from './cluster.js';
-import type { ClusterConfig, NetworkSection } from './config.js';
-import type { InterfaceSettings, NetworkFile } from './network.js';
+import { type HostConfig, NETEM_OFF, type NetemConfig, type NetworkConfig } from '../model/network/types.ts';
+import type { MemberFile } from './cluster.ts';
+import type { ClusterConfig, NetworkSection } from './config.ts';
+import type { InterfaceSettings, NetworkFile } from './network.ts';
 
 /** The host of the forecaster, which reads the members' metrics for the balancer `pick-leader-forecast`. */
 export const MONITOR_HOST = 'monitor';

@@ -9,24 +9,24 @@
  * an `electionTimeoutUs` of 2,000,000, and m3 has 5,000,000.
  */
 
-import { optionValues } from '../engine/index.js';
-import type { ClientConfig } from '../model/client/config.js';
-import { clientRelease, MIN_KEEPALIVE_US } from '../model/client/release.js';
-import type { EtcdVersion, RaftSettings, ReleaseConfig, TlsRoundTrips } from '../model/etcd/config.js';
-import { type Prefill, prefillOf } from '../model/etcd/database/prefill.js';
-import { STOCK_ETCD } from '../model/etcd/variant.js';
-import type { FaultConfig } from '../model/faults/config.js';
-import type { WorkloadConfig } from '../model/workload/config.js';
-import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
-import { USUAL_FREE_RATIO, usualObjects } from '../model/workload/kubernetes/usual-objects.js';
-import { builtInWorkload } from './built-ins.js';
-import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.js';
-import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.js';
-import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.js';
-import { targetsOf } from './fault-targets.js';
-import { requestedBy } from './on-request.js';
-import { resolveNetwork } from './resolve-network.js';
-import type { ScenarioFile } from './schema.js';
+import { optionValues } from '../engine/index.ts';
+import type { ClientConfig } from '../model/client/config.ts';
+import { clientRelease, MIN_KEEPALIVE_US } from '../model/client/release.ts';
+import type { EtcdVersion, RaftSettings, ReleaseConfig, TlsRoundTrips } from '../model/etcd/config.ts';
+import { type Prefill, prefillOf } from '../model/etcd/database/prefill.ts';
+import { STOCK_ETCD } from '../model/etcd/variant.ts';
+import type { FaultConfig } from '../model/faults/config.ts';
+import type { WorkloadConfig } from '../model/workload/config.ts';
+import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.ts';
+import { USUAL_FREE_RATIO, usualObjects } from '../model/workload/kubernetes/usual-objects.ts';
+import { builtInWorkload } from './built-ins.ts';
+import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.ts';
+import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.ts';
+import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.ts';
+import { targetsOf } from './fault-targets.ts';
+import { requestedBy } from './on-request.ts';
+import { resolveNetwork } from './resolve-network.ts';
+import type { ScenarioFile } from './schema.ts';
 
 /** A run without `stop.after` ends after ten minutes of virtual time at the latest. */
 const DEFAULT_STOP_US = 600_000_000;

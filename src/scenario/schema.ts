@@ -12,14 +12,14 @@ import {
   readValue,
   valueName,
   type WrittenOptions,
-} from '../engine/index.js';
-import { SHIPPED_CHOICES } from './choices.js';
-import { CLIENT, choiceOf } from './client.js';
-import { CLUSTER } from './cluster.js';
-import { declareKey, derived, duration, flag, map, name, positiveDuration } from './declare.js';
-import { NETWORK } from './network.js';
-import { ON_REQUEST } from './on-request.js';
-import { SWEEP } from './sweep/declaration.js';
+} from '../engine/index.ts';
+import { SHIPPED_CHOICES } from './choices.ts';
+import { CLIENT, choiceOf } from './client.ts';
+import { CLUSTER } from './cluster.ts';
+import { declareKey, derived, duration, flag, map, name, positiveDuration } from './declare.ts';
+import { NETWORK } from './network.ts';
+import { ON_REQUEST } from './on-request.ts';
+import { SWEEP } from './sweep/declaration.ts';
 
 const UNIFORM = map('drawn for each replication, and the same in all cells of a sweep', {
   min: duration('the earliest time'),

@@ -6,18 +6,18 @@
  * `--vary network.hosts.m3.egress.delay=10ms,100ms` to paste.
  */
 
-import { readValue } from '../engine/index.js';
-import { eitherOf, listed } from '../words/list.js';
-import { shellWord } from '../words/shell.js';
-import { valuesIn } from './change.js';
-import type { Choices } from './choices.js';
-import type { SweepAxis } from './config.js';
-import { readYamlValue, type ScenarioDocument } from './document.js';
-import { type ErrorPlace, printable, type ScenarioError } from './error.js';
-import { fullPathIn, pathsOf, plugInPaths, standardDocument, withFullPaths } from './find-path.js';
-import { optionAt } from './option-at.js';
-import { formatPath, isMap, type KeyPath, parsePath, valueAt, withoutValueAt } from './path.js';
-import type { Setting } from './settings.js';
+import { readValue } from '../engine/index.ts';
+import { eitherOf, listed } from '../words/list.ts';
+import { shellWord } from '../words/shell.ts';
+import { valuesIn } from './change.ts';
+import type { Choices } from './choices.ts';
+import type { SweepAxis } from './config.ts';
+import { readYamlValue, type ScenarioDocument } from './document.ts';
+import { type ErrorPlace, printable, type ScenarioError } from './error.ts';
+import { fullPathIn, pathsOf, plugInPaths, standardDocument, withFullPaths } from './find-path.ts';
+import { optionAt } from './option-at.ts';
+import { formatPath, isMap, type KeyPath, parsePath, valueAt, withoutValueAt } from './path.ts';
+import type { Setting } from './settings.ts';
 
 /** `--set` and `--vary` with their paths as the user typed them. */
 export interface TypedFlags {

@@ -5,11 +5,11 @@
  * Example: `{ kind: SEQUENTIAL, count: "5" }` becomes `{ kind: sequential, count: 5 }`, and an empty `description:` is left out.
  */
 
-import { type OptionDeclaration, type OptionType, readValue, withoutUnitGap } from '../engine/index.js';
-import { type Choices, namesOf, SHIPPED_CHOICES } from './choices.js';
-import { childType, containerOf } from './option-at.js';
-import { isMap, valueAt } from './path.js';
-import { SCENARIO, TARGET } from './schema.js';
+import { type OptionDeclaration, type OptionType, readValue, withoutUnitGap } from '../engine/index.ts';
+import { type Choices, namesOf, SHIPPED_CHOICES } from './choices.ts';
+import { childType, containerOf } from './option-at.ts';
+import { isMap, valueAt } from './path.ts';
+import { SCENARIO, TARGET } from './schema.ts';
 
 /** What decides which names exist. */
 interface Vocabulary {

@@ -4,13 +4,13 @@
  * Example: `events: [{ at: 10s, action: crash, target: m1 }]` is a list of faults, and `etcd: { members: 5 }` is the cluster.
  */
 
-import { readValue } from '../engine/index.js';
-import { type Choice, SHIPPED_CHOICES } from './choices.js';
-import { requiredOptions, type SettingExample } from './examples.js';
-import { keyByOtherName, type UnknownKey } from './guessed-keys.js';
-import { allOptions } from './option-at.js';
-import { isMap, valueAt } from './path.js';
-import { FAULT_KEYS } from './schema.js';
+import { readValue } from '../engine/index.ts';
+import { type Choice, SHIPPED_CHOICES } from './choices.ts';
+import { requiredOptions, type SettingExample } from './examples.ts';
+import { keyByOtherName, type UnknownKey } from './guessed-keys.ts';
+import { allOptions } from './option-at.ts';
+import { isMap, valueAt } from './path.ts';
+import { FAULT_KEYS } from './schema.ts';
 
 type Written = Readonly<Record<string, unknown>>;
 

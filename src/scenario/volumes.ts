@@ -4,7 +4,7 @@
  * A limit is a token bucket: a volume runs at its burst rate while it has *credits*, and then at its baseline rate.
  */
 
-import type { DiskConfig, OperationLimit } from '../model/etcd/config.js';
+import type { DiskConfig, OperationLimit } from '../model/etcd/config.ts';
 
 const GIB = 2 ** 30;
 const MIB = 2 ** 20;

@@ -1,6 +1,6 @@
-import { groupBy } from '../engine/index.js';
-import { listed } from '../words/list.js';
-import type { ResolvedScenario } from './config.js';
+import { groupBy } from '../engine/index.ts';
+import { listed } from '../words/list.ts';
+import type { ResolvedScenario } from './config.ts';
 
 type Members = ResolvedScenario['cluster']['members'];
 

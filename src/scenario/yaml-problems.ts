@@ -4,8 +4,8 @@
  */
 
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLError, type YAMLMap } from 'yaml';
-import type { ErrorPlace, ScenarioError } from './error.js';
-import { formatPath, type KeyPath, type PathSegment } from './path.js';
+import type { ErrorPlace, ScenarioError } from './error.ts';
+import { formatPath, type KeyPath, type PathSegment } from './path.ts';
 
 const MAX_PROBLEMS = 20;
 

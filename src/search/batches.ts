@@ -7,8 +7,8 @@
  * *variations*: runs that repeat an earlier run up to a rarely reached state, and continue differently from there.
  */
 
-import type { CheckLevel } from '../checking/index.js';
-import { LEVELS } from './levels.js';
+import type { CheckLevel } from '../checking/index.ts';
+import { LEVELS } from './levels.ts';
 
 /** How many runs each level of a check gets: `core` runs Raft alone, `members` runs complete etcd members with clients. */
 export type Budget = Readonly<Record<CheckLevel, number>>;

@@ -6,13 +6,13 @@
  * has the *situations* that steer the search, which are combinations of an event and a member's state (steering/).
  */
 
-import type { SafetyMonitor } from '../checking/index.js';
-import { countOccasions, type Occasions } from '../checking/occasions.js';
-import { EVERY_MEMBER_SERVES } from '../checking/properties.js';
-import { LEADER_STEPS_DOWN, type StepDownRule } from '../checking/step-down.js';
-import type { Member, MemberEvent } from '../model/etcd/index.js';
-import { kindOf } from '../model/raft/confchange/conf-change.js';
-import { type SituationSummary, type SituationTable, summaryOfTable } from './steering/rarity.js';
+import type { SafetyMonitor } from '../checking/index.ts';
+import { countOccasions, type Occasions } from '../checking/occasions.ts';
+import { EVERY_MEMBER_SERVES } from '../checking/properties.ts';
+import { LEADER_STEPS_DOWN, type StepDownRule } from '../checking/step-down.ts';
+import type { Member, MemberEvent } from '../model/etcd/index.ts';
+import { kindOf } from '../model/raft/confchange/conf-change.ts';
+import { type SituationSummary, type SituationTable, summaryOfTable } from './steering/rarity.ts';
 
 /** The events that a search counts, in words. */
 export const COUNTED_EVENTS = {

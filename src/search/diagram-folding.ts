@@ -5,8 +5,8 @@
  * rank `call` is something that a client or the test's schedule does or sees.
  */
 
-import type { DiagramRow } from './diagram-rows.js';
-import { runTimeText } from './narrative.js';
+import type { DiagramRow } from './diagram-rows.ts';
+import { runTimeText } from './narrative.ts';
 
 /** The number of rows that fit on a laptop's screen below the heading. */
 const OVERVIEW_ROWS = 28;

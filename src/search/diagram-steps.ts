@@ -1,10 +1,10 @@
 /* Describes the inputs of a counterexample, its scheduled steps and its clients' calls, as notes for its sequence diagram. */
 
-import { describeInFull, describeOptions, describeOutcome, describeRange } from '../checking/history/etcd-words.js';
-import type { RecordedWatch, WatchObservation } from '../checking/index.js';
-import { actionText, type CoreAction, type CoreStep } from './core/schedule.js';
-import { BY_HEALING, type DiagramNote } from './diagram-rows.js';
-import type { CheckedRun } from './subject.js';
+import { describeInFull, describeOptions, describeOutcome, describeRange } from '../checking/history/etcd-words.ts';
+import type { RecordedWatch, WatchObservation } from '../checking/index.ts';
+import { actionText, type CoreAction, type CoreStep } from './core/schedule.ts';
+import { BY_HEALING, type DiagramNote } from './diagram-rows.ts';
+import type { CheckedRun } from './subject.ts';
 
 /** The diagram already shows these steps through the events that they cause. */
 const ACTIONS_WITHOUT_ROW: readonly CoreAction[] = ['receive', 'campaign'];

@@ -1,6 +1,6 @@
 /* Decides whether a cluster can elect a leader at all. `etcdsim check` demands liveness only of a cluster that can. */
 
-import type { Member } from '../model/etcd/index.js';
+import type { Member } from '../model/etcd/index.ts';
 
 /** `electors` are the `voters`, followed by the outgoing voters of a joint configuration. */
 export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'lastEntry'>;

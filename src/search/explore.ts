@@ -12,17 +12,17 @@
  * is reported, as it would have been with one thread.
  */
 
-import type { CheckLevel, Violation } from '../checking/index.js';
-import { Stream } from '../engine/index.js';
-import type { DecisionName } from '../model/etcd/variant.js';
-import { type Batch, type Budget, batchesOf, budgetOf, lastPlannable, variationsIn } from './batches.js';
-import type { CoreSearch } from './core/random-cluster.js';
-import { addCoverage, addRun, type Coverage, type CoverageSummary, noCoverage, summaryOf } from './coverage.js';
-import { type AnySchedule, LEVELS } from './levels.js';
-import type { ScheduleConstraints } from './members/random-schedule.js';
-import { type RunSetup, runOnce } from './run-once.js';
-import { drawPlan, type RunPlan, runPlan, scheduleOf, varyPlan } from './run-plan.js';
-import { addSlowRecoveries, oneSlowRecovery, type SlowRecoveries } from './slow-recovery.js';
+import type { CheckLevel, Violation } from '../checking/index.ts';
+import { Stream } from '../engine/index.ts';
+import type { DecisionName } from '../model/etcd/variant.ts';
+import { type Batch, type Budget, batchesOf, budgetOf, lastPlannable, variationsIn } from './batches.ts';
+import type { CoreSearch } from './core/random-cluster.ts';
+import { addCoverage, addRun, type Coverage, type CoverageSummary, noCoverage, summaryOf } from './coverage.ts';
+import { type AnySchedule, LEVELS } from './levels.ts';
+import type { ScheduleConstraints } from './members/random-schedule.ts';
+import { type RunSetup, runOnce } from './run-once.ts';
+import { drawPlan, type RunPlan, runPlan, scheduleOf, varyPlan } from './run-plan.ts';
+import { addSlowRecoveries, oneSlowRecovery, type SlowRecoveries } from './slow-recovery.ts';
 import {
   addSituations,
   type BatchSituations,
@@ -30,9 +30,9 @@ import {
   type Example,
   SituationCounter,
   type SituationTable,
-} from './steering/rarity.js';
-import { EncounterLog } from './steering/situations.js';
-import type { KnownViolation } from './subject.js';
+} from './steering/rarity.ts';
+import { EncounterLog } from './steering/situations.ts';
+import type { KnownViolation } from './subject.ts';
 
 export interface ExploreOptions extends RunSetup, CoreSearch {
   readonly seed: string;

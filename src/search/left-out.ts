@@ -11,12 +11,12 @@ import {
   type Properties,
   RECOVERS_IN_TIME,
   stableLeaderProperties,
-} from '../checking/properties.js';
-import type { PlugInDescription } from '../host/plug-ins/index.js';
-import type { Exploration } from './explore.js';
-import { LEVEL_NAMES, LEVELS } from './levels.js';
-import { MAX_DELAY_WITH_LARGE_VALUES_MS } from './members/grammar.js';
-import type { ScheduleConstraints } from './members/random-schedule.js';
+} from '../checking/properties.ts';
+import type { PlugInDescription } from '../host/plug-ins/index.ts';
+import type { Exploration } from './explore.ts';
+import { LEVEL_NAMES, LEVELS } from './levels.ts';
+import { MAX_DELAY_WITH_LARGE_VALUES_MS } from './members/grammar.ts';
+import type { ScheduleConstraints } from './members/random-schedule.ts';
 
 /** Why a search cannot run on the Raft core, which is Raft without clients, a store or clocks that agree; undefined if it can. */
 export function whyNotCore(

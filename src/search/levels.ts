@@ -1,9 +1,9 @@
-import type { CheckLevel } from '../checking/index.js';
-import { runCoreSchedule } from './core/run.js';
-import { type CoreSchedule, coreStepTexts } from './core/schedule.js';
-import { runSchedule } from './members/run.js';
-import { describeStep, type Schedule, withNames } from './members/schedule.js';
-import type { CheckedRun, CheckRunOptions } from './subject.js';
+import type { CheckLevel } from '../checking/index.ts';
+import { runCoreSchedule } from './core/run.ts';
+import { type CoreSchedule, coreStepTexts } from './core/schedule.ts';
+import { runSchedule } from './members/run.ts';
+import { describeStep, type Schedule, withNames } from './members/schedule.ts';
+import type { CheckedRun, CheckRunOptions } from './subject.ts';
 
 /** The settings and steps of one run of a check, at either level: Raft alone (the core), or complete etcd members. */
 export type AnySchedule = CoreSchedule | Schedule;

@@ -5,10 +5,10 @@
  * states usually show the cause, such as the only member with the whole log that never campaigns.
  */
 
-import { isAboutLiveness } from '../checking/properties.js';
-import type { Member } from '../model/etcd/index.js';
-import type { MemberId } from '../model/raft/types.js';
-import type { DiagramEvent } from './diagram-rows.js';
+import { isAboutLiveness } from '../checking/properties.ts';
+import type { Member } from '../model/etcd/index.ts';
+import type { MemberId } from '../model/raft/types.ts';
+import type { DiagramEvent } from './diagram-rows.ts';
 
 /** `electors` are the `voters`, followed by the outgoing voters of a joint configuration. */
 export type MemberState = Pick<Member, 'name' | 'role' | 'term' | 'leader' | 'lastEntry' | 'voters' | 'electors'>;

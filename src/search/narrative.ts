@@ -6,8 +6,8 @@
  * and the checker itself sends requests and disturbs the cluster.
  */
 
-import { count, object, type Shaped, text } from '../engine/shape.js';
-import { BY_HEALING, type DiagramEvent } from './diagram-rows.js';
+import { count, object, type Shaped, text } from '../engine/shape.ts';
+import { BY_HEALING, type DiagramEvent } from './diagram-rows.ts';
 
 /** When and how a step of the schedule was taken. All times count from the start of the run. */
 export const stepTimeShape = object({

@@ -15,16 +15,16 @@
  * All three count runs instead of seconds, so the verdict is the same on every machine and with any number of threads.
  */
 
-import type { CheckLevel } from '../checking/index.js';
-import type { PlugInDescription } from '../host/plug-ins/index.js';
-import { balancers } from '../model/client/balancers/index.js';
-import type { Budget } from './batches.js';
-import { type Counterexample, type ReplayedRun, replaySchedule } from './counterexample.js';
-import { whyNotCore } from './left-out.js';
-import { type AnySchedule, isCore, LEVEL_NAMES, LEVELS, runAtItsLevel } from './levels.js';
-import { type RunSetup, runOnce } from './run-once.js';
-import type { SearchPlan, SearchResult, Shrunk } from './search.js';
-import { whyUnjudged } from './unjudged.js';
+import type { CheckLevel } from '../checking/index.ts';
+import type { PlugInDescription } from '../host/plug-ins/index.ts';
+import { balancers } from '../model/client/balancers/index.ts';
+import type { Budget } from './batches.ts';
+import { type Counterexample, type ReplayedRun, replaySchedule } from './counterexample.ts';
+import { whyNotCore } from './left-out.ts';
+import { type AnySchedule, isCore, LEVEL_NAMES, LEVELS, runAtItsLevel } from './levels.ts';
+import { type RunSetup, runOnce } from './run-once.ts';
+import type { SearchPlan, SearchResult, Shrunk } from './search.ts';
+import { whyUnjudged } from './unjudged.ts';
 
 /** How many seeds a replay tries: the recorded one, and those that follow it. */
 export const REPLAYED_SEEDS = 101;

@@ -3,12 +3,12 @@
  * with `safetyOnly`), or the port followed by a call-by-call comparison with the real library (`library` alone).
  */
 
-import { CallLog } from './core/comparison/call-log.js';
-import type { RaftLibrary } from './core/comparison/compare.js';
-import { drivenBy } from './core/library-node.js';
-import type { CoreSearch } from './core/random-cluster.js';
-import type { CheckedRun, CheckRunOptions } from './subject.js';
-import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
+import { CallLog } from './core/comparison/call-log.ts';
+import type { RaftLibrary } from './core/comparison/compare.ts';
+import { drivenBy } from './core/library-node.ts';
+import type { CoreSearch } from './core/random-cluster.ts';
+import type { CheckedRun, CheckRunOptions } from './subject.ts';
+import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.ts';
 
 /**
  * What all runs of a search share. `mutant` is a built-in bug to switch on, `waived` lists the properties not to check, and

@@ -6,20 +6,20 @@
  * walk switches to another seed (core/walk-plan.ts).
  */
 
-import type { CheckLevel } from '../checking/index.js';
-import type { Stream } from '../engine/index.js';
-import { type CoreSearch, drawCluster } from './core/random-cluster.js';
-import { runRandomWalk } from './core/run.js';
-import type { CoreStep } from './core/schedule.js';
-import { varyWalk, type WalkPlan } from './core/walk-plan.js';
-import type { AnySchedule } from './levels.js';
-import { drawSchedule } from './members/random-schedule.js';
-import { runSchedule } from './members/run.js';
-import type { Schedule } from './members/schedule.js';
-import { varySchedule } from './members/vary.js';
-import { type RunSetup, runOnce } from './run-once.js';
-import type { Example } from './steering/rarity.js';
-import type { CheckedRun, CheckRunOptions } from './subject.js';
+import type { CheckLevel } from '../checking/index.ts';
+import type { Stream } from '../engine/index.ts';
+import { type CoreSearch, drawCluster } from './core/random-cluster.ts';
+import { runRandomWalk } from './core/run.ts';
+import type { CoreStep } from './core/schedule.ts';
+import { varyWalk, type WalkPlan } from './core/walk-plan.ts';
+import type { AnySchedule } from './levels.ts';
+import { drawSchedule } from './members/random-schedule.ts';
+import { runSchedule } from './members/run.ts';
+import type { Schedule } from './members/schedule.ts';
+import { varySchedule } from './members/vary.ts';
+import { type RunSetup, runOnce } from './run-once.ts';
+import type { Example } from './steering/rarity.ts';
+import type { CheckedRun, CheckRunOptions } from './subject.ts';
 
 export type RunPlan = WalkPlan | Schedule;
 

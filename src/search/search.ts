@@ -10,19 +10,19 @@
  * The properties themselves are in src/checking/, and the command line is in tools/check/.
  */
 
-import type { Budget } from './batches.js';
-import type { CoreSearch } from './core/random-cluster.js';
+import type { Budget } from './batches.ts';
+import type { CoreSearch } from './core/random-cluster.ts';
 import {
   type Counterexample,
   type CounterexampleOrigin,
   newCounterexample,
   type ReplayedRun,
   replaySchedule,
-} from './counterexample.js';
-import type { Exploration, ExploreOptions, FailedSchedule } from './explore.js';
-import type { ScheduleConstraints } from './members/random-schedule.js';
-import { runOnce } from './run-once.js';
-import { type ShrunkSchedule, shrinkSchedule } from './shrink.js';
+} from './counterexample.ts';
+import type { Exploration, ExploreOptions, FailedSchedule } from './explore.ts';
+import type { ScheduleConstraints } from './members/random-schedule.ts';
+import { runOnce } from './run-once.ts';
+import { type ShrunkSchedule, shrinkSchedule } from './shrink.ts';
 
 /** A search for violations, as plain data, which can be passed to threads. */
 export interface SearchPlan extends CoreSearch {

@@ -15,13 +15,13 @@
  * read. Those remain, on three members with plain settings.
  */
 
-import { Stream } from '../engine/index.js';
-import { editCore, simplerCores } from './core/simpler.js';
-import type { FailedSchedule } from './explore.js';
-import { type AnySchedule, isCore } from './levels.js';
-import { editMembers, plainerMembers, simplerMembers } from './members/simpler.js';
-import { drawPlan, scheduleOf } from './run-plan.js';
-import { MAX_EVENTS, Shrinker, type ShrinkOptions } from './shrinker.js';
+import { Stream } from '../engine/index.ts';
+import { editCore, simplerCores } from './core/simpler.ts';
+import type { FailedSchedule } from './explore.ts';
+import { type AnySchedule, isCore } from './levels.ts';
+import { editMembers, plainerMembers, simplerMembers } from './members/simpler.ts';
+import { drawPlan, scheduleOf } from './run-plan.ts';
+import { MAX_EVENTS, Shrinker, type ShrinkOptions } from './shrinker.ts';
 
 /** Wandering and restarting give up after this many events per step of the current schedule. */
 const PATIENCE_EVENTS = 40_000;

@@ -6,17 +6,17 @@
  * gives the same result on every machine.
  */
 
-import { isAboutLiveness } from '../checking/properties.js';
-import { featureNeededBy } from './core/features.js';
-import { runAndListHealing } from './core/healing-steps.js';
-import { type CoreStep, withoutHealing } from './core/schedule.js';
-import type { ExploreOptions, FailedSchedule } from './explore.js';
-import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
-import type { ScheduleConstraints } from './members/random-schedule.js';
-import { shortTimeoutWarnings } from './members/timeouts.js';
-import { runOnce } from './run-once.js';
-import { type RunPlan, runPlan } from './run-plan.js';
-import type { CheckedRun, CheckRunOptions } from './subject.js';
+import { isAboutLiveness } from '../checking/properties.ts';
+import { featureNeededBy } from './core/features.ts';
+import { runAndListHealing } from './core/healing-steps.ts';
+import { type CoreStep, withoutHealing } from './core/schedule.ts';
+import type { ExploreOptions, FailedSchedule } from './explore.ts';
+import { type AnySchedule, isCore, runAtItsLevel } from './levels.ts';
+import type { ScheduleConstraints } from './members/random-schedule.ts';
+import { shortTimeoutWarnings } from './members/timeouts.ts';
+import { runOnce } from './run-once.ts';
+import { type RunPlan, runPlan } from './run-plan.ts';
+import type { CheckedRun, CheckRunOptions } from './subject.ts';
 
 /**
  * The budget of all attempts together. That is about 30 s, of which most schedules need a tenth. The repetition that confirms a

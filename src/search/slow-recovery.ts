@@ -9,10 +9,10 @@
  * Example: a variant campaigns only after 90 s without a leader. The run misses the limit of 30 s, and its repetition passes.
  */
 
-import type { Violation } from '../checking/index.js';
-import { RECOVERS_IN_TIME } from '../checking/properties.js';
-import { clockText } from '../words/duration.js';
-import { countedInDigits } from '../words/number.js';
+import type { Violation } from '../checking/index.ts';
+import { RECOVERS_IN_TIME } from '../checking/properties.ts';
+import { clockText } from '../words/duration.ts';
+import { countedInDigits } from '../words/number.ts';
 
 /** The limits of a repetition are this many times as long as the first limits. */
 export const LONGER_LIMIT_FACTOR = 4;

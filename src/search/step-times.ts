@@ -7,11 +7,11 @@
  * a *step time* for each step that it takes. *Healing* is the phase after the steps, in which the faults end.
  */
 
-import { type CoreSchedule, coreStepTexts } from './core/schedule.js';
-import { type AnySchedule, isCore } from './levels.js';
-import { type ScheduleStep, stepActionText, type Target, withNames } from './members/schedule.js';
-import { runTimeText, type StepTime } from './narrative.js';
-import type { StepText } from './step-folding.js';
+import { type CoreSchedule, coreStepTexts } from './core/schedule.ts';
+import { type AnySchedule, isCore } from './levels.ts';
+import { type ScheduleStep, stepActionText, type Target, withNames } from './members/schedule.ts';
+import { runTimeText, type StepTime } from './narrative.ts';
+import type { StepText } from './step-folding.ts';
 
 /** How to describe a step of complete members. */
 export interface StepWording {

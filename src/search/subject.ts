@@ -14,25 +14,25 @@ import {
   SafetyMonitor,
   type Violation,
   ViolationError,
-} from '../checking/index.js';
-import type { Mutant } from '../checking/mutants/index.js';
-import { hasOwnQuorums, invariantsFor, isCheckedAt, mustStepDown } from '../checking/properties.js';
-import { StepDownRule } from '../checking/step-down.js';
-import type { PlugInUse } from '../host/plug-ins/index.js';
-import type { MemberOverrides } from '../model/etcd/index.js';
-import type { DecisionName } from '../model/etcd/variant.js';
-import type { Observations } from '../model/observations.js';
-import { isThrownInRaft } from '../model/raft/raw-node.js';
-import type { CallLog } from './core/comparison/call-log.js';
-import type { FeatureName } from './core/features.js';
-import type { StartRaftNode } from './core/raft-node.js';
-import type { CoreStep } from './core/schedule.js';
-import type { CoverageMeter } from './coverage.js';
-import type { MemberState } from './member-states.js';
-import type { CheckSettings } from './members/schedule.js';
-import type { Narrative } from './narrative.js';
-import type { TimedWait } from './slow-recovery.js';
-import type { EncounterLog } from './steering/situations.js';
+} from '../checking/index.ts';
+import type { Mutant } from '../checking/mutants/index.ts';
+import { hasOwnQuorums, invariantsFor, isCheckedAt, mustStepDown } from '../checking/properties.ts';
+import { StepDownRule } from '../checking/step-down.ts';
+import type { PlugInUse } from '../host/plug-ins/index.ts';
+import type { MemberOverrides } from '../model/etcd/index.ts';
+import type { DecisionName } from '../model/etcd/variant.ts';
+import type { Observations } from '../model/observations.ts';
+import { isThrownInRaft } from '../model/raft/raw-node.ts';
+import type { CallLog } from './core/comparison/call-log.ts';
+import type { FeatureName } from './core/features.ts';
+import type { StartRaftNode } from './core/raft-node.ts';
+import type { CoreStep } from './core/schedule.ts';
+import type { CoverageMeter } from './coverage.ts';
+import type { MemberState } from './member-states.ts';
+import type { CheckSettings } from './members/schedule.ts';
+import type { Narrative } from './narrative.ts';
+import type { TimedWait } from './slow-recovery.ts';
+import type { EncounterLog } from './steering/situations.ts';
 
 export interface CheckRunOptions {
   readonly mutant?: Mutant | undefined;

@@ -8,9 +8,9 @@
  * can keep both changes without that commit index. See docs/studies/found-in-etcd.md.
  */
 
-import type { MemberDecisions, WalWrite } from '../model/etcd/decisions.js';
-import type { MemoryStorage } from '../model/raft/memory-storage.js';
-import type { Entry } from '../model/raft/types.js';
+import type { MemberDecisions, WalWrite } from '../model/etcd/decisions.ts';
+import type { MemoryStorage } from '../model/raft/memory-storage.ts';
+import type { Entry } from '../model/raft/types.ts';
 
 /** The indexes of the stored membership changes after a commit index. */
 export function changesAfter(storage: MemoryStorage, commit: number): number[] {

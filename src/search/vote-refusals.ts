@@ -8,9 +8,9 @@
  * Example: `m2 and m3 refuse m1's pre-vote for term 5: m1's last entry 3/2 is behind 4/2`.
  */
 
-import type { Message } from '../model/raft/types.js';
-import { listed } from '../words/list.js';
-import type { DiagramEvent } from './diagram-rows.js';
+import type { Message } from '../model/raft/types.ts';
+import { listed } from '../words/list.ts';
+import type { DiagramEvent } from './diagram-rows.ts';
 
 /** What decides a member's vote. */
 interface VoterState {

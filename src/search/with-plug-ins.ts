@@ -1,7 +1,7 @@
 /* Gives each run of `etcdsim check` freshly loaded plug-ins, so that no state leaks from one run to the next. */
 
-import { PlugInCode, PlugInUse, type Watchdog } from '../host/plug-ins/index.js';
-import type { CheckRunOptions } from './subject.js';
+import { PlugInCode, PlugInUse, type Watchdog } from '../host/plug-ins/index.ts';
+import type { CheckRunOptions } from './subject.ts';
 
 /** Calls `run` with plug-ins that no other run has used. */
 export type WithPlugIns = <Result>(run: (plugIns: CheckRunOptions['plugIns']) => Result) => Promise<Result>;

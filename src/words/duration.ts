@@ -1,4 +1,4 @@
-import { trimmed } from './number.js';
+import { trimmed } from './number.ts';
 
 /* Durations as a person would say them: rounded to what matters. */
 

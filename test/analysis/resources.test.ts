@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Adjustable, RESOURCES } from '../../src/analysis/resources.js';
-import { parseScenario } from '../../src/index.js';
+import { type Adjustable, RESOURCES } from '../../src/analysis/resources.ts';
+import { parseScenario } from '../../src/index.ts';
 
 test.each([
   'rtt: aws-regions, jitter: 10ms',

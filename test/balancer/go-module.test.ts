@@ -1,8 +1,8 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { emptyFolder } from '../empty-folder.js';
-import { buildGoProgram, folderOf, go } from '../go-programs.js';
-import { execFile, execFileSync, spawnSync } from '../processes.js';
+import { emptyFolder } from '../empty-folder.ts';
+import { buildGoProgram, folderOf, go } from '../go-programs.ts';
+import { execFile, execFileSync, spawnSync } from '../processes.ts';
 
 /*
  * Runs Go's own checks and the tests of balancer/, which its README.md describes. Also checks which policies the driver offers.

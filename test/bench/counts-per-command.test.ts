@@ -1,7 +1,7 @@
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest';
-import { Simulator } from '../../src/engine/index.js';
-import { invoke } from '../cli/invoke.js';
+import { Simulator } from '../../src/engine/index.ts';
+import { invoke } from '../cli/invoke.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

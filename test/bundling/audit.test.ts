@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { spawnSync } from '../processes.js';
+import { spawnSync } from '../processes.ts';
 
 const SCRIPT = fileURLToPath(new URL('../../scripts/audit-bundled.mjs', import.meta.url));
 const reportOn = (name: string) => ({ vulnerabilities: { [name]: { name, severity: 'high', via: ['other'] } } });

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { spawnSync } from '../processes.js';
+import { spawnSync } from '../processes.ts';
 
 const checkSyntax = (input: string) =>
   spawnSync(process.execPath, ['--input-type=module', '--check'], { input, encoding: 'utf8' });

@@ -2,9 +2,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'vite';
 import { describe, expect, test } from 'vitest';
-import { licencesInHtml } from '../../scripts/bundling/licences.js';
-import { noticesFor, packageFolderOf } from '../../scripts/bundling/notices.js';
-import { emptyFolder } from '../empty-folder.js';
+import { licencesInHtml } from '../../scripts/bundling/licences.ts';
+import { noticesFor, packageFolderOf } from '../../scripts/bundling/notices.ts';
+import { emptyFolder } from '../empty-folder.ts';
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = emptyFolder();

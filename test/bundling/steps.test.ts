@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { machineSize, runSteps } from '../../scripts/bundling/steps.mjs';
-import { emptyFolder } from '../empty-folder.js';
+import { emptyFolder } from '../empty-folder.ts';
 
 /** Runs two steps that both fail with the same error. @returns the result, and how many of the steps were started */
 async function failTwice(machine: object) {

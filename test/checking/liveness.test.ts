@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type FinalMember, type FinalSummary, judgeLiveness } from '../../src/checking/liveness.js';
+import { type FinalMember, type FinalSummary, judgeLiveness } from '../../src/checking/liveness.ts';
 
 const member = (name: string, changes: Partial<FinalMember> = {}): FinalMember => ({
   name,

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { builtInProperties } from '../../src/checking/properties.js';
+import { builtInProperties } from '../../src/checking/properties.ts';
 
 test('check lists exactly the properties that its checkers can report', () => {
   const folders = [

@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { RecordedOperation, WatchObservation } from '../../src/checking/index.js';
-import { ReplayedLog } from '../../src/checking/replay/replayed-log.js';
-import { judgeResponses } from '../../src/checking/replay/responses.js';
-import { judgeWatchesByLog } from '../../src/checking/replay/watches.js';
-import { ETCD_ERRORS, isMutation, type Outcome, type Request } from '../../src/model/api/index.js';
-import { normalEntry } from '../../src/model/raft/replication.js';
-import { plan, runSequentially } from './history/etcd-histories.js';
+import type { RecordedOperation, WatchObservation } from '../../src/checking/index.ts';
+import { ReplayedLog } from '../../src/checking/replay/replayed-log.ts';
+import { judgeResponses } from '../../src/checking/replay/responses.ts';
+import { judgeWatchesByLog } from '../../src/checking/replay/watches.ts';
+import { ETCD_ERRORS, isMutation, type Outcome, type Request } from '../../src/model/api/index.ts';
+import { normalEntry } from '../../src/model/raft/replication.ts';
+import { plan, runSequentially } from './history/etcd-histories.ts';
 
 function logOf(commands: readonly (readonly [atUs: number, command: Request])[]): ReplayedLog {
   const log = new ReplayedLog();

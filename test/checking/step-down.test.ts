@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { StepDownRule } from '../../src/checking/step-down.js';
-import { type MemberId, NONE } from '../../src/model/raft/types.js';
+import { StepDownRule } from '../../src/checking/step-down.ts';
+import { type MemberId, NONE } from '../../src/model/raft/types.ts';
 
 const ELECTION_TICKS = 5;
 const LEADER = { state: 'StateLeader', term: 2, leadTransferee: NONE } as const;

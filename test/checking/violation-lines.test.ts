@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { violationLines } from '../../src/checking/violation-lines.js';
-import type { ReportContent } from '../../src/explain/report/content.js';
-import { sectionsHtml } from '../../src/explain/report/section.js';
-import { violationSection } from '../../src/explain/report/violation-section.js';
-import { type Counterexample, counterexampleLines } from '../../src/search/counterexample.js';
+import { violationLines } from '../../src/checking/violation-lines.ts';
+import type { ReportContent } from '../../src/explain/report/content.ts';
+import { sectionsHtml } from '../../src/explain/report/section.ts';
+import { violationSection } from '../../src/explain/report/violation-section.ts';
+import { type Counterexample, counterexampleLines } from '../../src/search/counterexample.ts';
 
 const REASON = 'the second operation began after the first had returned, but shows an older state';
 const WRITE = 'm1-client: put k1 = "v1" -> revision 2';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { collectAxis } from '../../src/cli/arguments.js';
+import { collectAxis } from '../../src/cli/arguments.ts';
 
 test('a list in --vary may have 1,000 values, like any other axis, but no more', () => {
   const axisOf = (length: number) => collectAxis(`count=${Array.from({ length }, (_, i) => i + 1).join()}`)[0]!;

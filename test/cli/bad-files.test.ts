@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { BAD_FILES } from '../scenario/bad-files.js';
-import { emptyFolder, invoke, start } from './invoke.js';
+import { BAD_FILES } from '../scenario/bad-files.ts';
+import { emptyFolder, invoke, start } from './invoke.ts';
 
 describe.each(BAD_FILES)('$file', ({ path, file, expected }) => {
   test('lint, run and sweep report the error without printing results or writing files', async () => {

@@ -2,12 +2,12 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { openCache } from '../../src/host/cache/cache.js';
-import { usageOf } from '../../src/host/cache/store.js';
-import { parseScenario, runScenario, runSweep } from '../../src/library.js';
-import { spawnSync } from '../processes.js';
-import { page } from '../tools/import/pages.js';
-import { emptyFolder, inFolder, invoke, invokeBuilt, type Outcome, resultsIn, start } from './invoke.js';
+import { openCache } from '../../src/host/cache/cache.ts';
+import { usageOf } from '../../src/host/cache/store.ts';
+import { parseScenario, runScenario, runSweep } from '../../src/library.ts';
+import { spawnSync } from '../processes.ts';
+import { page } from '../tools/import/pages.ts';
+import { emptyFolder, inFolder, invoke, invokeBuilt, type Outcome, resultsIn, start } from './invoke.ts';
 
 let folder: string;
 beforeEach(() => {

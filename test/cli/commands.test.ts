@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { RunResult, SweepRow } from '../../src/run/result.js';
-import { contentOf, emptyFolder, interrupt, invoke, resultsIn } from './invoke.js';
+import type { RunResult, SweepRow } from '../../src/run/result.ts';
+import { contentOf, emptyFolder, interrupt, invoke, resultsIn } from './invoke.ts';
 
 const SMALL = ['--set', 'workload.count=20', '--set', 'network.members.egress.delay=5ms'];
 

@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { Stream } from '../../src/engine/streams.js';
-import { emptyFolder, invoke } from './invoke.js';
+import { Stream } from '../../src/engine/streams.ts';
+import { emptyFolder, invoke } from './invoke.ts';
 
 const SCENARIO = 'name: small\nworkload: { kind: sequential, operations: put, count: 5 }\n';
 

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, invoke } from './invoke.js';
-import { invokeOn } from './invoke-scenario.js';
+import { emptyFolder, invoke } from './invoke.ts';
+import { invokeOn } from './invoke-scenario.ts';
 
 const OPEN_LOOP = '{ kind: open-loop, operations: put, rate: 40/s, timeout: 1s }';
 const CLOSED_LOOP = '{ kind: closed-loop, operations: put, clients: 2, think-time: 100ms, timeout: 1s }';

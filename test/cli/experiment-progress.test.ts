@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { experimentProgress } from '../../src/cli/experiment-progress.js';
+import { experimentProgress } from '../../src/cli/experiment-progress.ts';
 
 /** What is shown in the bar, and what is printed, during five experiments of 7 million events each. */
 function progressOf(options: { budget: number; isTerminal: boolean }) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { invoke } from './invoke.js';
+import { invoke } from './invoke.ts';
 
 test('without arguments, etcdsim shows run, sweep and check on one screen and leaves the rest to --help', async () => {
   const { stderr } = await invoke();

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { emptyFolder, invoke } from './invoke.js';
+import { emptyFolder, invoke } from './invoke.ts';
 
 /** Runs a command on a scenario that is given as text. `text` has all its output on one line, so that wrapping does not matter. */
 export async function invokeOn(command: string, scenario: string, ...options: readonly string[]) {

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
-import { INVENTORY } from '../../src/cli/output/out-folder/inventory.js';
-import { etcdsim } from '../../src/commands.js';
-import { type ChildProcessByStdio, spawn } from '../processes.js';
+import { INVENTORY } from '../../src/cli/output/out-folder/inventory.ts';
+import { etcdsim } from '../../src/commands.ts';
+import { type ChildProcessByStdio, spawn } from '../processes.ts';
 
-export { emptyFolder } from '../empty-folder.js';
+export { emptyFolder } from '../empty-folder.ts';
 
 export interface Outcome {
   /** The exit code as a shell reports it: over 128 if a signal ended the process. */

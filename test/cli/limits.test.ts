@@ -1,11 +1,11 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { sweepSizeWarning } from '../../src/analysis/sweep/plan.js';
-import { plannedRuns } from '../../src/analysis/sweep/planned-runs.js';
-import { readPrecision } from '../../src/analysis/sweep/precision.js';
-import { runSweep } from '../../src/library.js';
-import { emptyFolder, invoke } from './invoke.js';
+import { sweepSizeWarning } from '../../src/analysis/sweep/plan.ts';
+import { plannedRuns } from '../../src/analysis/sweep/planned-runs.ts';
+import { readPrecision } from '../../src/analysis/sweep/precision.ts';
+import { runSweep } from '../../src/library.ts';
+import { emptyFolder, invoke } from './invoke.ts';
 
 const SMALL = 'name: a\nworkload: { kind: sequential, operations: put, count: 1 }\n';
 const sweepOf = (cells: number) => ({

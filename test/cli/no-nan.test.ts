@@ -2,14 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { drills } from '../../src/analysis/drills/drills.js';
-import { EXIT } from '../../src/cli/failure.js';
-import { type Stream, Streams } from '../../src/engine/index.js';
-import { CONTENT_ID } from '../../src/explain/report/content.js';
-import { GOALS } from '../../src/tools/advise/advice.js';
-import { SEEDS } from '../seeds.js';
-import { contentOf, emptyFolder, invoke } from './invoke.js';
-import { oddScenario, RECORDING } from './odd-scenario.js';
+import { drills } from '../../src/analysis/drills/drills.ts';
+import { EXIT } from '../../src/cli/failure.ts';
+import { type Stream, Streams } from '../../src/engine/index.ts';
+import { CONTENT_ID } from '../../src/explain/report/content.ts';
+import { GOALS } from '../../src/tools/advise/advice.ts';
+import { SEEDS } from '../seeds.ts';
+import { contentOf, emptyFolder, invoke } from './invoke.ts';
+import { oddScenario, RECORDING } from './odd-scenario.ts';
 
 /** For a longer search: ODD_SCENARIOS=50 npx vitest run --mode compiled test/cli/no-nan.test.ts */
 const TIMES = Number(process.env['ODD_SCENARIOS'] ?? 1);

@@ -1,8 +1,8 @@
-import type { Stream } from '../../src/engine/index.js';
-import { balancers } from '../../src/model/client/balancers/index.js';
-import { faults } from '../../src/model/faults/index.js';
-import { type Changes, changed, type Document } from '../../src/scenario/change.js';
-import { parseScenario } from '../../src/scenario/index.js';
+import type { Stream } from '../../src/engine/index.ts';
+import { balancers } from '../../src/model/client/balancers/index.ts';
+import { faults } from '../../src/model/faults/index.ts';
+import { type Changes, changed, type Document } from '../../src/scenario/change.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 /** The trace-replay workload needs this file next to the scenario. */
 export const RECORDING = {

@@ -5,8 +5,8 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { HAS_SYMLINKS } from '../platform.js';
-import { emptyFolder, typed } from './invoke.js';
+import { HAS_SYMLINKS } from '../platform.ts';
+import { emptyFolder, typed } from './invoke.ts';
 
 const SCENARIO = 'name: a\nworkload: { kind: sequential, operations: put, count: 10 }\n';
 const balancerImporting = (specifier: string, name = 'mine'): string => `import { first } from '${specifier}';

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { IS_POSIX } from '../platform.js';
-import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.js';
+import { IS_POSIX } from '../platform.ts';
+import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.ts';
 
 /* Behaviour that needs a separate process: signals, pipes and exit codes. These tests run the built program; npm test builds it first. */
 

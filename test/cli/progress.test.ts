@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { startProgress } from '../../src/cli/progress.js';
-import { invoke } from './invoke.js';
+import { startProgress } from '../../src/cli/progress.ts';
+import { invoke } from './invoke.ts';
 
 const { isTTY } = process.stderr;
 

@@ -4,10 +4,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { hideSecrets } from '../../src/cli/secrets.js';
-import { withoutSecrets } from '../../src/words/address.js';
-import { page } from '../tools/import/pages.js';
-import { contentOf, emptyFolder, inFolder, invoke } from './invoke.js';
+import { hideSecrets } from '../../src/cli/secrets.ts';
+import { withoutSecrets } from '../../src/words/address.ts';
+import { page } from '../tools/import/pages.ts';
+import { contentOf, emptyFolder, inFolder, invoke } from './invoke.ts';
 
 const SECRET = /B0B|S3CRET|T0KEN|FR4G/i;
 

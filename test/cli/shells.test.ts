@@ -18,9 +18,9 @@ import { allCommands, nameOf } from '../../scripts/docs/commands.mjs';
 import { TRANSCRIPTS } from '../../scripts/docs/transcripts.mjs';
 // @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.mjs';
-import { quotedFor } from '../../src/words/shell.js';
-import { spawnSync } from '../processes.js';
-import { emptyFolder, invoke, type Outcome } from './invoke.js';
+import { quotedFor } from '../../src/words/shell.ts';
+import { spawnSync } from '../processes.ts';
+import { emptyFolder, invoke, type Outcome } from './invoke.ts';
 
 const SHELLS = {
   bash: ['bash'],

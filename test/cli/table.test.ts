@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { tablesIn } from '../../src/cli/table.js';
-import { COUNTERS } from '../../src/model/forecast/features.js';
-import { columnOf, samplesOf } from '../../src/tools/forecast/samples.js';
-import { mtrReport } from '../../src/tools/import/formats/mtr.js';
-import { roundTripTable } from '../../src/tools/import/formats/round-trips.js';
+import { tablesIn } from '../../src/cli/table.ts';
+import { COUNTERS } from '../../src/model/forecast/features.ts';
+import { columnOf, samplesOf } from '../../src/tools/forecast/samples.ts';
+import { mtrReport } from '../../src/tools/import/formats/mtr.ts';
+import { roundTripTable } from '../../src/tools/import/formats/round-trips.ts';
 
 const firstCells = (text: string) => [...tablesIn(text)][0]!.rows.map(({ cells }) => cells[0]);
 

@@ -3,9 +3,9 @@ import { copyFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { checkedProperties } from '../../src/checking/properties.js';
-import { measured } from '../measurements.js';
-import { emptyFolder, invokeBuilt, typed } from './invoke.js';
+import { checkedProperties } from '../../src/checking/properties.ts';
+import { measured } from '../measurements.ts';
+import { emptyFolder, invokeBuilt, typed } from './invoke.ts';
 
 /** In the commands below, a no-break space stands for a space within a word. */
 const measuredWord = (name: string): string => measured(name).replaceAll(' ', '\u00a0');

@@ -6,7 +6,7 @@ import { allCommands, nameOf } from '../../scripts/docs/commands.mjs';
 import { prepare, storedOutput, TRANSCRIPTS } from '../../scripts/docs/transcripts.mjs';
 // @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.mjs';
-import { emptyFolder, typed } from '../cli/invoke.js';
+import { emptyFolder, typed } from '../cli/invoke.ts';
 
 const PAGES = (pages() as string[])
   .filter((page) => page !== 'CHANGELOG.md')

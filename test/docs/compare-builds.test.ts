@@ -11,12 +11,12 @@ import { changedHeadline, headlineOf } from '../../scripts/comparing/headlines.m
 import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.mjs';
 // @ts-expect-error: a script without types
 import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.mjs';
-import { compareCells } from '../../src/analysis/judging/comparison.js';
-import { diagnose } from '../../src/tools/import/explain/diagnosis.js';
-import { findingsIn, importCluster } from '../../src/tools/import/imported.js';
-import { readFiles } from '../../src/tools/import/sources/files.js';
-import { invoke } from '../cli/invoke.js';
-import { isValid } from '../properties/scenarios.js';
+import { compareCells } from '../../src/analysis/judging/comparison.ts';
+import { diagnose } from '../../src/tools/import/explain/diagnosis.ts';
+import { findingsIn, importCluster } from '../../src/tools/import/imported.ts';
+import { readFiles } from '../../src/tools/import/sources/files.ts';
+import { invoke } from '../cli/invoke.ts';
+import { isValid } from '../properties/scenarios.ts';
 
 const outcome = (wait: number[], exitCode = 0) => ({ exitCode, values: { wait_mean: wait } });
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { emptyFolder, typed } from '../cli/invoke.js';
+import { emptyFolder, typed } from '../cli/invoke.ts';
 
 const PAGE = readFileSync(new URL('../../docs/guides/design.md', import.meta.url), 'utf8');
 const COMMANDS = [...PAGE.split('## Failure drills')[0]!.matchAll(/^(?: {4}|\$ )(etcdsim .*)$/gm)].map(

@@ -10,12 +10,12 @@ import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.mjs';
-import { type Mutant, withMethod } from '../../src/checking/mutants/mutant.js';
-import { builtInProperties } from '../../src/checking/properties.js';
-import { mutantNamed } from '../../src/search/counterexample.js';
-import { explore } from '../../src/search/explore.js';
-import { withPlugInFiles } from '../../src/search/with-plug-ins.js';
-import { emptyFolder, typed } from '../cli/invoke.js';
+import { type Mutant, withMethod } from '../../src/checking/mutants/mutant.ts';
+import { builtInProperties } from '../../src/checking/properties.ts';
+import { mutantNamed } from '../../src/search/counterexample.ts';
+import { explore } from '../../src/search/explore.ts';
+import { withPlugInFiles } from '../../src/search/with-plug-ins.ts';
+import { emptyFolder, typed } from '../cli/invoke.ts';
 
 /** The code of every example, by file name. A block of code in a page gives its name in its first line. */
 const EXAMPLES = new Map<string, string>();

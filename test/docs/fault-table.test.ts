@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { scoredPredictions } from '../../scripts/accuracy/predictions.js';
-import { faults } from '../../src/model/faults/index.js';
-import { suites } from '../../src/tools/reproduce/index.js';
-import { REAL_FAULTS } from '../../src/tools/verify/real/faults.js';
+import { scoredPredictions } from '../../scripts/accuracy/predictions.ts';
+import { faults } from '../../src/model/faults/index.ts';
+import { suites } from '../../src/tools/reproduce/index.ts';
+import { REAL_FAULTS } from '../../src/tools/verify/real/faults.ts';
 
 test('the table of faults lists each fault once, and agrees with verify and with the stored trials', () => {
   const section = readFileSync('docs/reference/accuracy.md', 'utf8').split('\n## Faults\n')[1]!.split('\n## ')[0]!;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { execFile } from '../processes.js';
+import { execFile } from '../processes.ts';
 
 const PAGE = readFileSync('docs/studies/found-in-etcd.md', 'utf8');
 const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.mjs .*)$/gm)].map(([, command]) => command!);

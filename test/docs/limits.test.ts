@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { ReproduceRow } from '../../src/run/result.js';
+import type { ReproduceRow } from '../../src/run/result.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const rowsOf = (suites: readonly string[], name: RegExp): readonly ReproduceRow[] =>

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { DiskConfig } from '../../src/model/etcd/config.js';
-import { DISK_PROFILES, ESTIMATED_DISKS } from '../../src/scenario/disks.js';
-import { VOLUME_TYPES } from '../../src/scenario/volumes.js';
+import type { DiskConfig } from '../../src/model/etcd/config.ts';
+import { DISK_PROFILES, ESTIMATED_DISKS } from '../../src/scenario/disks.ts';
+import { VOLUME_TYPES } from '../../src/scenario/volumes.ts';
 
 const lines = readFileSync(new URL('../../docs/internals/parameters.md', import.meta.url), 'utf8').split('\n');
 const BYTES: Record<string, number> = { MiB: 2 ** 20, MB: 1e6, GB: 1e9 };

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder } from '../empty-folder.js';
-import { execFile } from '../processes.js';
+import { emptyFolder } from '../empty-folder.ts';
+import { execFile } from '../processes.ts';
 
 interface Proxy {
   /** The condition of each endpoint. */

@@ -4,7 +4,7 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { interrupt, invoke } from '../cli/invoke.js';
+import { interrupt, invoke } from '../cli/invoke.ts';
 
 const manifestsOf = (kind: string): readonly string[] =>
   globSync('results/**/manifest.json').filter((file) => readFileSync(file, 'utf8').includes(`"etcdsim-${kind}-`));

@@ -3,7 +3,7 @@ import { dirname, extname, join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { recordSources, sourcesOf, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.mjs';
-import { emptyFolder } from '../empty-folder.js';
+import { emptyFolder } from '../empty-folder.ts';
 
 /** Creates the given folders of results/, and an almost empty file or folder for each of their sources. */
 function projectWith(results: string[], root = emptyFolder()): string {

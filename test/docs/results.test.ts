@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { pathOf } from '../../scripts/optional-programs.mjs';
-import { inShell } from '../cli/invoke.js';
-import { spawnSync } from '../processes.js';
+import { inShell } from '../cli/invoke.ts';
+import { spawnSync } from '../processes.ts';
 
 /* Runs the commands and code examples in docs/guides/experiments.md, and checks the example rows there and in its reference page. */
 // @module-tag bash

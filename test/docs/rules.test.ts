@@ -7,9 +7,9 @@ import { RULE_SWEEPS, RULES } from '../../scripts/docs/published-rules.mjs';
 import { togetherOf, verdictOn } from '../../scripts/docs/rule-verdict.mjs';
 // @ts-expect-error: a plain script
 import { figuresOf, judged } from '../../scripts/docs/rules.mjs';
-import { runScenario } from '../../src/run/index.js';
-import { suites } from '../../src/tools/reproduce/index.js';
-import { shippedScenario } from '../../src/tools/reproduce/runner.js';
+import { runScenario } from '../../src/run/index.ts';
+import { suites } from '../../src/tools/reproduce/index.ts';
+import { shippedScenario } from '../../src/tools/reproduce/runner.ts';
 
 /* Tests how the verdicts in docs/studies/rules.md are derived, and whether the page's claims match the results. */
 

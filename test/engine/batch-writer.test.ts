@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { BatchWriter, Cpu, Program, Simulator } from '../../src/engine/index.js';
+import { BatchWriter, Cpu, Program, Simulator } from '../../src/engine/index.ts';
 
 function writer(options?: { outUsPerByte?: number; next?: boolean }) {
   const simulator = new Simulator(1);

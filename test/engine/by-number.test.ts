@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ByNumber } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
+import { ByNumber } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 const step = fc.record({
   number: fc.oneof(fc.nat(40), fc.integer({ min: 2 ** 40, max: 2 ** 40 + 40 })),

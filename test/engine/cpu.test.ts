@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Cpu, InvariantError, Program, Simulator } from '../../src/engine/index.js';
+import { Cpu, InvariantError, Program, Simulator } from '../../src/engine/index.ts';
 
 /** Creates a CPU with one program on it. `note` records the time at which a task finishes. */
 function host(cores: number, speed = 1) {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { normalQuantile } from '../../src/engine/elementary.js';
-import { type DurationDistribution, InvariantError, meanUs, Streams, sampler } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
-import { draw, moments, quantiles } from './moments.js';
+import { normalQuantile } from '../../src/engine/elementary.ts';
+import { type DurationDistribution, InvariantError, meanUs, Streams, sampler } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
+import { draw, moments, quantiles } from './moments.ts';
 
 const COUNT = 100_000;
 const SHARES = [0.05, 0.25, 0.5, 0.75, 0.95, 0.99];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Disturbances, either } from '../../src/engine/index.js';
+import { Disturbances, either } from '../../src/engine/index.ts';
 
 const QUIET = { delayUs: 10, isCut: false };
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { exp, log, pow } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
+import { exp, log, pow } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 const bits = new BigInt64Array(1);
 const asDouble = new Float64Array(bits.buffer);

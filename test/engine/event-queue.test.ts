@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { EVENT_ID_LIMIT, EventQueue } from '../../src/engine/event-queue.js';
-import { SEEDS } from '../seeds.js';
+import { EVENT_ID_LIMIT, EventQueue } from '../../src/engine/event-queue.ts';
+import { SEEDS } from '../seeds.ts';
 
 type QueueAction = { readonly push: number } | 'pop' | { readonly purgeUpTo: number };
 

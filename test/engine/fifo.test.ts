@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Fifo } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
+import { Fifo } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 describe('a Fifo', () => {
   test.each(SEEDS)('returns items in insertion order under random operations (seed %i)', async (seed) => {

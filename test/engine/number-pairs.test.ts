@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { NumberPairs } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
+import { NumberPairs } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 const step = fc.oneof(
   { weight: 6, arbitrary: fc.record({ push: fc.nat(30) }) },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { declarationProblem, describeOptions, optionProblems, optionValues } from '../../src/engine/index.js';
+import { declarationProblem, describeOptions, optionProblems, optionValues } from '../../src/engine/index.ts';
 
 const DECLARED = {
   'poll-interval': { type: 'duration', above: '0s', default: '5s', help: 'time between two polls' },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { all, type Process, Simulator, sleep, spawn, wait } from '../../src/engine/index.js';
+import { all, type Process, Simulator, sleep, spawn, wait } from '../../src/engine/index.ts';
 
 describe('a process', () => {
   test('runs synchronously until its first wait and resumes when the wait ends', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Cpu, Simulator } from '../../src/engine/index.js';
-import { RunQueue } from '../../src/engine/run-queue.js';
+import { Cpu, Simulator } from '../../src/engine/index.ts';
+import { RunQueue } from '../../src/engine/run-queue.ts';
 
 /** Creates a run queue with functions that add tasks and run them. */
 function work() {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { InvariantError, NO_TIMER, Simulator, type Timer } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
+import { InvariantError, NO_TIMER, Simulator, type Timer } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 type Action =
   | { readonly kind: 'schedule' | 'timer'; readonly delayUs: number }

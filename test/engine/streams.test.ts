@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { InvariantError, Streams } from '../../src/engine/index.js';
-import { SEEDS } from '../seeds.js';
-import { correlation, draw, moments } from './moments.js';
+import { InvariantError, Streams } from '../../src/engine/index.ts';
+import { SEEDS } from '../seeds.ts';
+import { correlation, draw, moments } from './moments.ts';
 
 const COUNT = 100_000;
 

@@ -3,10 +3,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error: a plain script
 import { recordPerLine } from '../../scripts/record-per-line.mjs';
-import { type RunResult, runScenario } from '../../src/run/index.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { expectVerdict, falseClaims } from '../explain/verdict/claims.js';
-import { recorded } from '../page/recorded.js';
+import { type RunResult, runScenario } from '../../src/run/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { expectVerdict, falseClaims } from '../explain/verdict/claims.ts';
+import { recorded } from '../page/recorded.ts';
 
 /*
  * Compares the result of each built-in scenario, run with its own seed, byte for byte with its golden file.

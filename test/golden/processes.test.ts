@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { execFileSync } from '../processes.js';
+import { execFileSync } from '../processes.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder } from '../empty-folder.js';
-import { spawnSync } from '../processes.js';
+import { emptyFolder } from '../empty-folder.ts';
+import { spawnSync } from '../processes.ts';
 
 const FLOOD = `name: flood
 workload: { kind: open-loop, operations: put, rate: 1000000/s, count: 100000000 }

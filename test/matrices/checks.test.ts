@@ -8,9 +8,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { commands } from '../../src/commands.js';
-import { explainRun, parseScenario, runScenario, runSweep } from '../../src/index.js';
-import { emptyFolder, invoke, type Outcome } from '../cli/invoke.js';
+import { commands } from '../../src/commands.ts';
+import { explainRun, parseScenario, runScenario, runSweep } from '../../src/index.ts';
+import { emptyFolder, invoke, type Outcome } from '../cli/invoke.ts';
 
 const BASE = {
   name: 'checks',

@@ -6,10 +6,10 @@
  * only began, it needs a warning or a mark. If nothing changed, it must be marked as not injected.
  */
 import { describe, expect, test } from 'vitest';
-import { fault, Observations, parseScenario, runScenario } from '../../src/index.js';
-import type { Member } from '../../src/model/etcd/index.js';
-import { faults } from '../../src/model/faults/index.js';
-import { outcomeOfFault } from '../../src/run/measuring/not-injected.js';
+import { fault, Observations, parseScenario, runScenario } from '../../src/index.ts';
+import type { Member } from '../../src/model/etcd/index.ts';
+import { faults } from '../../src/model/faults/index.ts';
+import { outcomeOfFault } from '../../src/run/measuring/not-injected.ts';
 
 const [STATE_MS, FAULT_MS, END_MS] = [7000, 13_000, 23_000];
 const at = (ms: number, action: string, target: string, options = {}) => ({

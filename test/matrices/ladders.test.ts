@@ -9,16 +9,16 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { Assertion } from '../../src/analysis/judging/assertions.js';
-import { failedRuns } from '../../src/analysis/judging/judgement.js';
-import { meaningOf } from '../../src/analysis/judging/metric-meaning.js';
-import { outcomeLines } from '../../src/cli/assertions/assertion-text.js';
-import { checkAssertions } from '../../src/cli/assertions/assertions.js';
-import { parseScenario, runScenario } from '../../src/index.js';
-import { workloads } from '../../src/model/workload/index.js';
-import { isOfFamily } from '../../src/run/measuring/metric-key.js';
-import { declarationOf } from '../../src/run/measuring/metrics.js';
-import type { RunResult } from '../../src/run/result.js';
+import type { Assertion } from '../../src/analysis/judging/assertions.ts';
+import { failedRuns } from '../../src/analysis/judging/judgement.ts';
+import { meaningOf } from '../../src/analysis/judging/metric-meaning.ts';
+import { outcomeLines } from '../../src/cli/assertions/assertion-text.ts';
+import { checkAssertions } from '../../src/cli/assertions/assertions.ts';
+import { parseScenario, runScenario } from '../../src/index.ts';
+import { workloads } from '../../src/model/workload/index.ts';
+import { isOfFamily } from '../../src/run/measuring/metric-key.ts';
+import { declarationOf } from '../../src/run/measuring/metrics.ts';
+import type { RunResult } from '../../src/run/result.ts';
 import {
   CRASH_AT_RISING_DELAYS,
   HEALTHY,
@@ -28,7 +28,7 @@ import {
   SUBJECTS,
   type Subject,
   scenarioOf,
-} from './ladders.js';
+} from './ladders.ts';
 
 type Metrics = RunResult['metrics'];
 

@@ -1,7 +1,7 @@
 /* Streams that share a prefix: their order does not matter, their reads find the declared keys, and the keys have the declared sizes. */
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario, workload } from '../../src/index.js';
-import { OPERATIONS } from '../../src/model/workload/mixed/operations.js';
+import { parseScenario, runScenario, workload } from '../../src/index.ts';
+import { OPERATIONS } from '../../src/model/workload/mixed/operations.ts';
 
 function run(streams: Record<string, object>, more = {}) {
   const text = JSON.stringify({ name: 'keys', workload: { kind: 'mixed', streams }, stop: { after: '2s' }, ...more });

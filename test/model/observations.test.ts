@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { MessageEvent, RoleEvent } from '../../src/model/etcd/index.js';
-import { Observations } from '../../src/model/observations.js';
-import { put, TestCluster } from './etcd/cluster-fixture.js';
+import type { MessageEvent, RoleEvent } from '../../src/model/etcd/index.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { put, TestCluster } from './etcd/cluster-fixture.ts';
 
 describe('observations', () => {
   test("reject a subscription after the model has requested the topic's publisher", () => {

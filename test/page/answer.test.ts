@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, startChromium } from './chromium.js';
+import { open, startChromium } from './chromium.ts';
 
 describe("the playground's summary", { tags: 'chromium' }, () => {
   let browser: Browser;

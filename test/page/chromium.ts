@@ -2,9 +2,9 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
 import { pathOf } from '../../scripts/optional-programs.mjs';
-import { packRun } from '../../src/page/share/link.js';
-import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
-import { checkTagFor } from '../set-up/program-tags.js';
+import { packRun } from '../../src/page/share/link.ts';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.ts';
+import { checkTagFor } from '../set-up/program-tags.ts';
 
 const QUIET = [
   '--no-sandbox',

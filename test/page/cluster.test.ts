@@ -1,7 +1,7 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { linkTo, open, startChromium } from './chromium.js';
+import { linkTo, open, startChromium } from './chromium.ts';
 
 /** Seconds since the workload started, as the time bar reports them to a screen reader. */
 async function nowOf(page: Page): Promise<number> {

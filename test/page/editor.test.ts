@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
-import { schemasAt } from '../../src/page/editor/assistance.js';
-import { cursorPlace } from '../../src/page/editor/cursor-place.js';
+import { schemasAt } from '../../src/page/editor/assistance.ts';
+import { cursorPlace } from '../../src/page/editor/cursor-place.ts';
 
 /** The path around the cursor, which `|` marks. */
 function placeIn(marked: string) {

@@ -7,9 +7,9 @@ import { pathToFileURL } from 'node:url';
 import { launch, type Page } from 'puppeteer-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { pathOf } from '../../scripts/optional-programs.mjs';
-import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
-import { PLAYGROUND } from './chromium.js';
-import { recorded } from './recorded.js';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.ts';
+import { PLAYGROUND } from './chromium.ts';
+import { recorded } from './recorded.ts';
 
 const TEXT = '{ name: mine, cluster: { members: 5 }, workload: { kind: sequential, operations: put, count: 20 } }';
 const POLLING = { timeout: STEP_DEADLINE_MS };

@@ -6,12 +6,12 @@
 import { mean } from 'd3-array';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { packRun } from '../../src/page/share/link.js';
-import { simulate } from '../../src/page/simulate.js';
-import { durationText } from '../../src/words/duration.js';
-import { linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
-import { recorded } from './recorded.js';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { packRun } from '../../src/page/share/link.ts';
+import { simulate } from '../../src/page/simulate.ts';
+import { durationText } from '../../src/words/duration.ts';
+import { linkTo, open, SMALL_RUN, startChromium } from './chromium.ts';
+import { recorded } from './recorded.ts';
 
 const ORACLE_RUNS = 30;
 /** A sweep takes far longer than other steps. The deadline of the test still applies. */

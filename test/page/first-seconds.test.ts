@@ -1,8 +1,8 @@
 import type { Browser, Locator } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { election } from '../../src/page/lessons/election.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { open, startChromium } from './chromium.js';
+import { election } from '../../src/page/lessons/election.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { open, startChromium } from './chromium.ts';
 
 const PHONE = { width: 390, height: 844 };
 const QUESTION = QUESTIONS[0]!.text;

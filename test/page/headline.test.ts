@@ -1,10 +1,10 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { verdictOf } from '../../src/explain/verdict/verdict.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { headlineOf } from '../../src/page/verdict/headline.js';
-import { durationText } from '../../src/words/duration.js';
-import { recorded } from './recorded.js';
+import { verdictOf } from '../../src/explain/verdict/verdict.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { headlineOf } from '../../src/page/verdict/headline.ts';
+import { durationText } from '../../src/words/duration.ts';
+import { recorded } from './recorded.ts';
 
 function ask(name: string, settings: Readonly<Record<string, string>> = {}) {
   const { scenario, pinned } = QUESTIONS.find((question) => question.name === name)!;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { keyOf, RunCache, type WantedRun } from '../../src/page/known-runs.js';
-import { read } from '../explain/sentence/shipped.js';
-import { recorded } from './recorded.js';
+import { keyOf, RunCache, type WantedRun } from '../../src/page/known-runs.ts';
+import { read } from '../explain/sentence/shipped.ts';
+import { recorded } from './recorded.ts';
 
 const TEXT = `name: one
 network: { members: { egress: { delay: 10ms } } }

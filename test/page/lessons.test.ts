@@ -1,13 +1,13 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { applyEdits } from '../../src/explain/sentence/edit.js';
-import type { JudgedRun } from '../../src/explain/verdict/verdict.js';
-import { LESSONS, matchesSearch } from '../../src/page/lessons/index.js';
-import { type Lesson, stepsOf } from '../../src/page/lessons/lesson.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { missingWrites, staleRead } from '../../src/page/lessons/stale-read.js';
-import { type ReplayedSchedule, type RunReply, replay, simulate } from '../../src/page/simulate.js';
-import { electionsOf } from '../../src/page/stage/elections.js';
+import { applyEdits } from '../../src/explain/sentence/edit.ts';
+import type { JudgedRun } from '../../src/explain/verdict/verdict.ts';
+import { LESSONS, matchesSearch } from '../../src/page/lessons/index.ts';
+import { type Lesson, stepsOf } from '../../src/page/lessons/lesson.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { missingWrites, staleRead } from '../../src/page/lessons/stale-read.ts';
+import { type ReplayedSchedule, type RunReply, replay, simulate } from '../../src/page/simulate.ts';
+import { electionsOf } from '../../src/page/stage/elections.ts';
 
 function judged(answer: RunReply): JudgedRun {
   if (answer.kind !== 'ran')

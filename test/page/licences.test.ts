@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { emptyFolder, invoke } from '../cli/invoke.js';
-import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
-import { open, SMALL_RUN, startChromium } from './chromium.js';
+import { emptyFolder, invoke } from '../cli/invoke.ts';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.ts';
+import { open, SMALL_RUN, startChromium } from './chromium.ts';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 

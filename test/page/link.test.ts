@@ -1,11 +1,11 @@
 import { deflateSync, inflateSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { BadLink, packRun, unpackRun } from '../../src/page/share/link.js';
-import { BLANK_FORM } from '../../src/page/sweep/form.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { SEEDS } from '../seeds.js';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { BadLink, packRun, unpackRun } from '../../src/page/share/link.ts';
+import { BLANK_FORM } from '../../src/page/sweep/form.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 const pack = (content: string): string => `1${deflateSync(content).toString('base64url')}`;
 const link = (text: string): string => pack(JSON.stringify(['1.0.0', 0, text]));

@@ -4,21 +4,21 @@
 import { readFileSync } from 'node:fs';
 import { sum } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import { readScenario } from '../../src/explain/read-scenario.js';
-import { verdictOf } from '../../src/explain/verdict/verdict.js';
-import { requestStory } from '../../src/explain/why/request-story.js';
-import { followAttempts } from '../../src/explain/why/waits.js';
-import type { RequestEvent } from '../../src/model/api/index.js';
-import { Observations } from '../../src/model/observations.js';
-import { apiErrorChart } from '../../src/page/charts/api-charts.js';
-import { latencyQuantile } from '../../src/page/charts/request-dots.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { MENU_ENTRIES, scenariosOf } from '../../src/page/navigation/menu.js';
-import { failedCallsOf, failuresOf } from '../../src/page/time/time-bar.js';
-import { headlineOf } from '../../src/page/verdict/headline.js';
-import { runScenario } from '../../src/run/run.js';
-import { isBorneOut, notableRows } from '../explain/why/true-waits.js';
-import { recorded } from './recorded.js';
+import { readScenario } from '../../src/explain/read-scenario.ts';
+import { verdictOf } from '../../src/explain/verdict/verdict.ts';
+import { requestStory } from '../../src/explain/why/request-story.ts';
+import { followAttempts } from '../../src/explain/why/waits.ts';
+import type { RequestEvent } from '../../src/model/api/index.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { apiErrorChart } from '../../src/page/charts/api-charts.ts';
+import { latencyQuantile } from '../../src/page/charts/request-dots.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { MENU_ENTRIES, scenariosOf } from '../../src/page/navigation/menu.ts';
+import { failedCallsOf, failuresOf } from '../../src/page/time/time-bar.ts';
+import { headlineOf } from '../../src/page/verdict/headline.ts';
+import { runScenario } from '../../src/run/run.ts';
+import { isBorneOut, notableRows } from '../explain/why/true-waits.ts';
+import { recorded } from './recorded.ts';
 
 const ALL = [
   ...QUESTIONS,

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, startChromium } from './chromium.js';
+import { open, startChromium } from './chromium.ts';
 
 describe('the playground in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;

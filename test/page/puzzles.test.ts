@@ -1,8 +1,8 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { PUZZLES } from '../../src/page/puzzles/index.js';
-import { type Choice, firstChoice, type Grade, gradeOf, type Puzzle } from '../../src/page/puzzles/puzzle.js';
-import { recorded } from './recorded.js';
+import { PUZZLES } from '../../src/page/puzzles/index.ts';
+import { type Choice, firstChoice, type Grade, gradeOf, type Puzzle } from '../../src/page/puzzles/puzzle.ts';
+import { recorded } from './recorded.ts';
 
 const [stopWrites, lostZone, fastApi] = PUZZLES as [Puzzle, Puzzle, Puzzle];
 

@@ -1,5 +1,5 @@
-import { type RunReply, simulate } from '../../src/page/simulate.js';
-import type { Recording } from '../../src/run/recording/recording.js';
+import { type RunReply, simulate } from '../../src/page/simulate.ts';
+import type { Recording } from '../../src/run/recording/recording.ts';
 
 /** A run of a scenario that must be valid, with its recording. */
 export function recorded(text: string, settings: Readonly<Record<string, string>> = {}) {

@@ -2,7 +2,7 @@
 
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, SMALL_RUN, startChromium } from './chromium.js';
+import { open, SMALL_RUN, startChromium } from './chromium.ts';
 
 /** Moves the pointer upwards along the left edge of a chart, until it is over a dot. @returns the dot's tooltip */
 async function pointAtLowestDot(page: Page, chart: Locator): Promise<string> {

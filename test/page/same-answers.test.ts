@@ -4,11 +4,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { packRun } from '../../src/page/share/link.js';
-import { BLANK_FORM } from '../../src/page/sweep/form.js';
-import { countWord } from '../../src/words/number.js';
-import { emptyFolder, invoke } from '../cli/invoke.js';
-import { linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
+import { packRun } from '../../src/page/share/link.ts';
+import { BLANK_FORM } from '../../src/page/sweep/form.ts';
+import { countWord } from '../../src/words/number.ts';
+import { emptyFolder, invoke } from '../cli/invoke.ts';
+import { linkTo, open, SMALL_RUN, startChromium } from './chromium.ts';
 
 const WRITES = `name: writes
 cluster: { members: 3, leader: m1 }

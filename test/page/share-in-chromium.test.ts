@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { emptyFolder } from '../cli/invoke.js';
-import { copied, open, PLAYGROUND, startChromium } from './chromium.js';
+import { emptyFolder } from '../cli/invoke.ts';
+import { copied, open, PLAYGROUND, startChromium } from './chromium.ts';
 
 const QUESTION = 'Does <b>anybody</b> notice?';
 

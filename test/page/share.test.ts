@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { storyOf } from '../../src/explain/why/story.js';
-import { addressOf, embedCode, parseEmbed } from '../../src/page/embed/embed.js';
-import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
-import { reachOf, webAddress } from '../../src/page/share/reach.js';
-import { recorded } from './recorded.js';
+import { storyOf } from '../../src/explain/why/story.ts';
+import { addressOf, embedCode, parseEmbed } from '../../src/page/embed/embed.ts';
+import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.ts';
+import { reachOf, webAddress } from '../../src/page/share/reach.ts';
+import { recorded } from './recorded.ts';
 
 test.each([
   ['file:///tmp/index.html', 'disk'],

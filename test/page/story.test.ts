@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { storyOf } from '../../src/explain/why/story.js';
-import { EventTimes } from '../../src/page/stage/event-times.js';
-import { happeningAt } from '../../src/page/stage/happening.js';
-import { Ways } from '../../src/page/stage/ways.js';
-import { slidesOf } from '../../src/page/story/slides.js';
-import { recorded } from './recorded.js';
+import { storyOf } from '../../src/explain/why/story.ts';
+import { EventTimes } from '../../src/page/stage/event-times.ts';
+import { happeningAt } from '../../src/page/stage/happening.ts';
+import { Ways } from '../../src/page/stage/ways.ts';
+import { slidesOf } from '../../src/page/story/slides.ts';
+import { recorded } from './recorded.ts';
 
 function told(faults: string, after = '6s') {
   const { recording } = recorded(`

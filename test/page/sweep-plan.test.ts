@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { scenarioIn } from '../../src/explain/sweep/axis-words.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.js';
-import { offeredMetrics } from '../../src/page/sweep/metrics.js';
-import { planOf, type SweepPlan } from '../../src/page/sweep/plan.js';
-import { SweepSettings } from '../../src/page/sweep/settings.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { parsePath, valueAt } from '../../src/scenario/path.js';
-import { RUNS_ALL_TESTS } from '../all-tests.js';
-import { recorded } from './recorded.js';
+import { scenarioIn } from '../../src/explain/sweep/axis-words.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.ts';
+import { offeredMetrics } from '../../src/page/sweep/metrics.ts';
+import { planOf, type SweepPlan } from '../../src/page/sweep/plan.ts';
+import { SweepSettings } from '../../src/page/sweep/settings.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { parsePath, valueAt } from '../../src/scenario/path.ts';
+import { RUNS_ALL_TESTS } from '../all-tests.ts';
+import { recorded } from './recorded.ts';
 
 function scenarioOf(text: string) {
   const parsed = parseScenario(text, 'a.yaml', { sweep: 'ignored' });

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { packRun } from '../../src/page/share/link.js';
-import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.js';
-import { emptyFolder, inShell } from '../cli/invoke.js';
-import { copied, linkTo, open, startChromium } from './chromium.js';
+import { packRun } from '../../src/page/share/link.ts';
+import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.ts';
+import { emptyFolder, inShell } from '../cli/invoke.ts';
+import { copied, linkTo, open, startChromium } from './chromium.ts';
 
 const TEXT = `name: small
 client: { balancer: { name: pick-leader } }

@@ -2,7 +2,7 @@
 
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, startChromium } from './chromium.js';
+import { open, startChromium } from './chromium.ts';
 
 /**
  * Records every headline in `headlines`. While `stalled` is set, a simulation whose scenario contains that text never ends.

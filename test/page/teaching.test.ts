@@ -1,9 +1,9 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { election } from '../../src/page/lessons/election.js';
-import { stepsOf } from '../../src/page/lessons/lesson.js';
-import { open, startChromium } from './chromium.js';
+import { election } from '../../src/page/lessons/election.ts';
+import { stepsOf } from '../../src/page/lessons/lesson.ts';
+import { open, startChromium } from './chromium.ts';
 
 /** All accessibility violations that axe finds, in both themes. */
 async function faults(page: Page): Promise<string[]> {

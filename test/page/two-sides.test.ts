@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { applyEdits, type Edit } from '../../src/explain/sentence/edit.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { comparedSettingsOf, differencesText, pinnedSide } from '../../src/page/two-sides.js';
+import { applyEdits, type Edit } from '../../src/explain/sentence/edit.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { comparedSettingsOf, differencesText, pinnedSide } from '../../src/page/two-sides.ts';
 
 /** Describes how the two runs of a question differ after an edit. */
 function after(question: string, edit: Edit): string {

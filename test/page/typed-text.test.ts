@@ -3,8 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
-import { copied, linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.ts';
+import { copied, linkTo, open, SMALL_RUN, startChromium } from './chromium.ts';
 
 const FAULT = '  - { at: 2s, action: pause, target: m2, for: 1s }\n';
 const TYPO = '  - { at: 3s, action: restrat, target: m1 }';

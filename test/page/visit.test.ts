@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { election } from '../../src/page/lessons/election.js';
-import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { simulate } from '../../src/page/simulate.js';
-import { linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
+import { election } from '../../src/page/lessons/election.ts';
+import { QUESTIONS } from '../../src/page/lessons/questions.ts';
+import { simulate } from '../../src/page/simulate.ts';
+import { linkTo, open, SMALL_RUN, startChromium } from './chromium.ts';
 
 const [first] = QUESTIONS;
 

@@ -8,10 +8,10 @@
 
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { balancers } from '../../src/model/client/balancers/index.js';
-import { property } from './property.js';
-import { isValid, NAMES, type Written } from './scenarios.js';
-import { wholeSchemaScenarios } from './whole-schema.js';
+import { balancers } from '../../src/model/client/balancers/index.ts';
+import { property } from './property.ts';
+import { isValid, NAMES, type Written } from './scenarios.ts';
+import { wholeSchemaScenarios } from './whole-schema.ts';
 
 const oneOf = fc.constantFrom;
 

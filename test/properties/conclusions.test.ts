@@ -1,8 +1,8 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { type Bench, property } from './property.js';
-import { scenarios, type WrittenScenario } from './scenarios.js';
+import { type Bench, property } from './property.ts';
+import { scenarios, type WrittenScenario } from './scenarios.ts';
 
 /** Settings that every scenario has, with a range in which a cluster is healthy at one end, and often not at the other. */
 const RANGES = [

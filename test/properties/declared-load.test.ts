@@ -2,8 +2,8 @@
 /* Adding a stream or a setting to a scenario must leave the rest of the scenario intact, or produce a warning. */
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { parseScenario, runScenario } from '../../src/index.js';
-import { property } from './property.js';
+import { parseScenario, runScenario } from '../../src/index.ts';
+import { property } from './property.ts';
 
 const oneOf = fc.constantFrom;
 const parsed = (scenario: object) => parseScenario(JSON.stringify({ name: 'drawn', ...scenario }));

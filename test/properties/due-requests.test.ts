@@ -5,9 +5,9 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { inspectedRun } from './inspected-run.js';
-import { property } from './property.js';
-import { faultOf, isValid } from './scenarios.js';
+import { inspectedRun } from './inspected-run.ts';
+import { property } from './property.ts';
+import { faultOf, isValid } from './scenarios.ts';
 
 const oneOf = fc.constantFrom;
 /** The run ends between two arrivals at every drawn rate. */

@@ -6,9 +6,9 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { explainRun, parseScenario, runScenario } from '../../src/index.js';
-import { workloads } from '../../src/model/workload/index.js';
-import { drawScenario, type ShortScenario, WORKLOAD_NAMES, type WorkloadName } from './mild-faults.js';
+import { explainRun, parseScenario, runScenario } from '../../src/index.ts';
+import { workloads } from '../../src/model/workload/index.ts';
+import { drawScenario, type ShortScenario, WORKLOAD_NAMES, type WorkloadName } from './mild-faults.ts';
 
 const parsed = (scenario: object) => parseScenario(JSON.stringify(scenario));
 const causeOf = (scenario: object): string => explainRun(parsed(scenario), { cache: false }).verdict.cause!;

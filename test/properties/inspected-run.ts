@@ -1,6 +1,6 @@
-import { Observations } from '../../src/model/observations.js';
-import { type InspectedRun, runScenario } from '../../src/run/run.js';
-import { parseScenario } from '../../src/scenario/index.js';
+import { Observations } from '../../src/model/observations.ts';
+import { type InspectedRun, runScenario } from '../../src/run/run.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 /**
  * Runs a scenario, and gives read access to its state as well as to its metrics.

@@ -2,9 +2,9 @@
 import { max, min, pairs } from 'd3-array';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { declarationOf, RUN_METRICS } from '../../src/run/measuring/metrics.js';
-import { type Bench, property } from './property.js';
-import { isValid, scenarios, type Wishes, type Written, type WrittenScenario } from './scenarios.js';
+import { declarationOf, RUN_METRICS } from '../../src/run/measuring/metrics.ts';
+import { type Bench, property } from './property.ts';
+import { isValid, scenarios, type Wishes, type Written, type WrittenScenario } from './scenarios.ts';
 
 /* The expected values are derived from the scenario and from requests.csv, not from another command. */
 

@@ -6,7 +6,7 @@
  */
 
 import { fileURLToPath } from 'node:url';
-import { Streams } from '../../src/engine/index.js';
+import { Streams } from '../../src/engine/index.ts';
 
 type Written = Readonly<Record<string, unknown>>;
 type Draw = <Value>(...values: readonly Value[]) => Value;

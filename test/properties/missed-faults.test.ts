@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { emptyFolder } from '../cli/invoke.js';
-import { property } from './property.js';
+import { emptyFolder } from '../cli/invoke.ts';
+import { property } from './property.ts';
 
 /* A write takes three to five one-way delays, so 20 writes take under 0.3 s at 1 ms, and over 3 s at 50 ms. */
 

@@ -2,8 +2,8 @@
 import { pairs, sum } from 'd3-array';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { property } from './property.js';
-import { scenarios } from './scenarios.js';
+import { property } from './property.ts';
+import { scenarios } from './scenarios.ts';
 
 const WRITES = ['put', 'txn', 'delete-range'];
 /** The shortest gap that `no_writes` counts. */

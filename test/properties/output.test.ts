@@ -2,9 +2,9 @@
 import type { Arbitrary } from 'fast-check';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { drills } from '../../src/analysis/drills/drills.js';
-import { property } from './property.js';
-import { scenarios, type WrittenScenario } from './scenarios.js';
+import { drills } from '../../src/analysis/drills/drills.ts';
+import { property } from './property.ts';
+import { scenarios, type WrittenScenario } from './scenarios.ts';
 
 const NO_VALUE = /NaN|Infinity|\bundefined\b|\[object \w+\]/;
 

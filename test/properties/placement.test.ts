@@ -1,8 +1,8 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { type Bench, property } from './property.js';
-import { NAMES, type Written, ZONES } from './scenarios.js';
+import { type Bench, property } from './property.ts';
+import { NAMES, type Written, ZONES } from './scenarios.ts';
 
 const FAULT_SEC = 1;
 const zone = fc.constantFrom(...ZONES);

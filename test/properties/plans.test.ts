@@ -17,10 +17,10 @@
 
 import { range, sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { type Stream, Streams } from '../../src/engine/index.js';
-import { stepByStep } from '../analysis/judging/experiments/step-by-step.js';
-import { LONG_DEADLINE_MS } from '../set-up/deadlines.js';
-import { PROPERTY_SEEDS, PROPERTY_TIMES } from './property.js';
+import { type Stream, Streams } from '../../src/engine/index.ts';
+import { stepByStep } from '../analysis/judging/experiments/step-by-step.ts';
+import { LONG_DEADLINE_MS } from '../set-up/deadlines.ts';
+import { PROPERTY_SEEDS, PROPERTY_TIMES } from './property.ts';
 
 const PLANS_PER_SEED = 10 * PROPERTY_TIMES;
 

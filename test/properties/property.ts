@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import type { Arbitrary } from 'fast-check';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { RunResult } from '../../src/run/index.js';
-import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.js';
-import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.js';
-import { LONG_DEADLINE_MS } from '../set-up/deadlines.js';
-import { RECORDING, type Written } from './scenarios.js';
+import type { RunResult } from '../../src/run/index.ts';
+import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.ts';
+import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.ts';
+import { LONG_DEADLINE_MS } from '../set-up/deadlines.ts';
+import { RECORDING, type Written } from './scenarios.ts';
 
 /** A multiplier for the number of cases, set by `npm run properties`. */
 const TIMES = Number(process.env['ETCDSIM_PROPERTY_TIMES'] ?? 0);

@@ -11,8 +11,8 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Observations, parseScenario, runScenario } from '../../src/index.js';
-import { property } from './property.js';
+import { Observations, parseScenario, runScenario } from '../../src/index.ts';
+import { property } from './property.ts';
 
 const oneOf = fc.constantFrom;
 const CALLS_PER_SEC = 12;

@@ -9,9 +9,9 @@
 
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, resolved } from '../run/scenarios.js';
-import { property } from './property.js';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, resolved } from '../run/scenarios.ts';
+import { property } from './property.ts';
 
 const oneOf = fc.constantFrom;
 

@@ -1,11 +1,11 @@
 import type { Arbitrary } from 'fast-check';
 import * as fc from 'fast-check';
-import type { OptionDeclarations, OptionType } from '../../src/engine/index.js';
-import { balancers } from '../../src/model/client/balancers/index.js';
-import { faults } from '../../src/model/faults/index.js';
-import { workloads } from '../../src/model/workload/index.js';
-import { CPU, RAFT } from '../../src/scenario/cluster.js';
-import { parseScenario } from '../../src/scenario/index.js';
+import type { OptionDeclarations, OptionType } from '../../src/engine/index.ts';
+import { balancers } from '../../src/model/client/balancers/index.ts';
+import { faults } from '../../src/model/faults/index.ts';
+import { workloads } from '../../src/model/workload/index.ts';
+import { CPU, RAFT } from '../../src/scenario/cluster.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 /*
  * Generates valid scenarios that run in under a second. Workloads, faults and options come from their declarations, so new ones are

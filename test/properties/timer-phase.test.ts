@@ -2,9 +2,9 @@
 /* In a steady workload, moving a fault to a later time does not change its mean effect, whatever timers the balancer has. */
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { balancer, parseScenario, runScenario } from '../../src/index.js';
-import { balancers } from '../../src/model/client/index.js';
-import { property } from './property.js';
+import { balancer, parseScenario, runScenario } from '../../src/index.ts';
+import { balancers } from '../../src/model/client/index.ts';
+import { property } from './property.ts';
 
 const REPLICATIONS = 12;
 

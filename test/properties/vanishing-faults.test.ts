@@ -1,8 +1,8 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { property } from './property.js';
-import type { Written } from './scenarios.js';
+import { property } from './property.ts';
+import type { Written } from './scenarios.ts';
 
 const oneOf = fc.constantFrom;
 const ONE_IN_A_BILLION = '0.0000001%';

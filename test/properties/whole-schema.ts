@@ -7,9 +7,9 @@
 
 import type { Arbitrary } from 'fast-check';
 import * as fc from 'fast-check';
-import type { OptionType } from '../../src/engine/index.js';
-import { SCENARIO } from '../../src/scenario/schema.js';
-import { faultOf, isValid, scenarios, VALUES, type Written, type WrittenScenario, ZONES } from './scenarios.js';
+import type { OptionType } from '../../src/engine/index.ts';
+import { SCENARIO } from '../../src/scenario/schema.ts';
+import { faultOf, isValid, scenarios, VALUES, type Written, type WrittenScenario, ZONES } from './scenarios.ts';
 
 type Path = readonly (string | number)[];
 

@@ -4,11 +4,11 @@
 
 import { range } from 'd3-array';
 import { expect, test } from 'vitest';
-import { drawOutageCase } from '../../scripts/audit/draw-outages.js';
-import { findingsOf, runWithProbe, writesOften } from '../../scripts/audit/write-probe.js';
-import { runScenario } from '../../src/run/index.js';
-import { RequestTracker } from '../../src/run/measuring/request-tracker.js';
-import { parseScenario } from '../../src/scenario/index.js';
+import { drawOutageCase } from '../../scripts/audit/draw-outages.ts';
+import { findingsOf, runWithProbe, writesOften } from '../../scripts/audit/write-probe.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { RequestTracker } from '../../src/run/measuring/request-tracker.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 const CASES = 100;
 /** Twice the shares that the definition aims at, since a change to the model gives the same cases other random numbers. */

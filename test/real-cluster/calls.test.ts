@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { mean, range, union } from 'd3-array';
 import { expect, test } from 'vitest';
-import type { Metrics } from '../../scripts/real-cluster/metrics.js';
-import { readScenario } from '../../scripts/real-cluster/scenario.js';
-import { simulate } from '../../scripts/real-cluster/simulation.js';
+import type { Metrics } from '../../scripts/real-cluster/metrics.ts';
+import { readScenario } from '../../scripts/real-cluster/scenario.ts';
+import { simulate } from '../../scripts/real-cluster/simulation.ts';
 
 const FOLDER = fileURLToPath(new URL('../../measurements/whole-cluster/', import.meta.url));
 const LIVES = 10;

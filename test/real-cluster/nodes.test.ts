@@ -1,6 +1,6 @@
 import { range } from 'd3-array';
 import { expect, test } from 'vitest';
-import { joinIntervalUs } from '../../scripts/real-cluster/nodes.js';
+import { joinIntervalUs } from '../../scripts/real-cluster/nodes.ts';
 
 test("a trial's kubelets start at evenly spread phases of the relist, within about one heartbeat interval", () => {
   for (const nodes of range(1, 31)) {

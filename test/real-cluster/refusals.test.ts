@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { requireSandbox } from '../../scripts/real-cluster/sandbox.js';
-import { readScenario } from '../../scripts/real-cluster/scenario.js';
-import { emptyFolder } from '../empty-folder.js';
+import { requireSandbox } from '../../scripts/real-cluster/sandbox.ts';
+import { readScenario } from '../../scripts/real-cluster/scenario.ts';
+import { emptyFolder } from '../empty-folder.ts';
 
 describe('real kubelets', () => {
   const CONFINED = { userMap: '   0  65534   1\n', ownsKernelSettings: false, pid: 1, interfaces: [] };

@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, test } from 'vitest';
-import { CHECK_GROUPS, expectToPass } from './checks.js';
+import { CHECK_GROUPS, expectToPass } from './checks.ts';
 
 /* The checks of earlier releases that start real etcd. They have their own file, because the project `servers` selects whole files. */
 

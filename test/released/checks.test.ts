@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { CHECK_GROUPS, expectToPass } from './checks.js';
+import { CHECK_GROUPS, expectToPass } from './checks.ts';
 
 /* The checks of earlier releases, except for those that start real etcd (checks-with-etcd.test.ts). */
 

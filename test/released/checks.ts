@@ -9,8 +9,8 @@ import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { pathOf } from '../../scripts/optional-programs.mjs';
-import { inShell } from '../cli/invoke.js';
-import { commandsIn, copyOf, ROOT, releasesWith } from './released.js';
+import { inShell } from '../cli/invoke.ts';
+import { commandsIn, copyOf, ROOT, releasesWith } from './released.ts';
 
 export interface CheckGroup {
   readonly release: string;

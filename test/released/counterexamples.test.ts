@@ -5,8 +5,8 @@
 
 import { rmSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { invokeBuilt } from '../cli/invoke.js';
-import { filesIn, projectOf, releasesWith, textOf } from './released.js';
+import { invokeBuilt } from '../cli/invoke.ts';
+import { filesIn, projectOf, releasesWith, textOf } from './released.ts';
 import VIOLATIONS from './violations.json' with { type: 'json' };
 
 const PINNED: Readonly<Record<string, Readonly<Record<string, string>>>> = VIOLATIONS;

@@ -5,9 +5,9 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { version } from '../../src/cli/package-info.js';
-import { invokeBuilt } from '../cli/invoke.js';
-import { filesIn, projectOf, releasesWith, textOf } from './released.js';
+import { version } from '../../src/cli/package-info.ts';
+import { invokeBuilt } from '../cli/invoke.ts';
+import { filesIn, projectOf, releasesWith, textOf } from './released.ts';
 
 const manifestsOf = (release: string) => filesIn(release, '.').filter((file) => basename(file) === 'manifest.json');
 const releases = releasesWith('checks.sh').filter((release) => manifestsOf(release).length > 0);

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { parseScenario } from '../../src/scenario/index.js';
-import { releasesWith } from './released.js';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { releasesWith } from './released.ts';
 
 /*
  * Users refer to built-in scenarios in scripts and papers, so a name must always denote the same experiment. Its comments and its

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { plannedRuns } from '../../src/analysis/sweep/planned-runs.js';
-import { axisColumns } from '../../src/report/axis-columns.js';
-import type { Column } from '../../src/report/columns.js';
-import { parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
+import { plannedRuns } from '../../src/analysis/sweep/planned-runs.ts';
+import { axisColumns } from '../../src/report/axis-columns.ts';
+import type { Column } from '../../src/report/columns.ts';
+import { parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.ts';
 
 type Axes = Readonly<Record<string, string>>;
 

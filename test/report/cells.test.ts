@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readableLabels } from '../../src/report/cells.js';
+import { readableLabels } from '../../src/report/cells.ts';
 
 test.each([
   [

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { cleanText } from '../../src/report/clean-text.js';
-import { runCsv, sweepCsv } from '../../src/report/csv.js';
-import { escapeXml } from '../../src/report/figures/figure-frame.js';
-import { toJson } from '../../src/report/json.js';
-import { markdownText } from '../../src/report/markdown.js';
-import { colors, renderTable } from '../../src/report/table.js';
-import type { RunResult } from '../../src/run/result.js';
+import { cleanText } from '../../src/report/clean-text.ts';
+import { runCsv, sweepCsv } from '../../src/report/csv.ts';
+import { escapeXml } from '../../src/report/figures/figure-frame.ts';
+import { toJson } from '../../src/report/json.ts';
+import { markdownText } from '../../src/report/markdown.ts';
+import { colors, renderTable } from '../../src/report/table.ts';
+import type { RunResult } from '../../src/run/result.ts';
 
 const CLEAR_SCREEN = '\u001b[2J\u009b1mhello\u202e';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { MetricRegistry } from '../../src/model/metrics/index.js';
-import { openMetrics } from '../../src/report/open-metrics.js';
-import { ScrapeRecord } from '../../src/run/scrapes/scrape-record.js';
+import { MetricRegistry } from '../../src/model/metrics/index.ts';
+import { openMetrics } from '../../src/report/open-metrics.ts';
+import { ScrapeRecord } from '../../src/run/scrapes/scrape-record.ts';
 
 const START_SEC = 1_000_000;
 

@@ -1,8 +1,8 @@
 // @module-tag long
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
 import { expect, test } from 'vitest';
-import type { Column, ColumnValue } from '../../src/report/columns.js';
-import { parquet } from '../../src/report/parquet.js';
+import type { Column, ColumnValue } from '../../src/report/columns.ts';
+import { parquet } from '../../src/report/parquet.ts';
 
 const COLUMNS: readonly Column[] = [
   { name: 'delay_ms', type: 'number' },

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { parquetReadObjects } from 'hyparquet';
 import { describe, expect, it } from 'vitest';
-import { emptyFolder, invoke } from '../cli/invoke.js';
+import { emptyFolder, invoke } from '../cli/invoke.ts';
 
 const SMALL = ['--set', 'workload.count=20'];
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { CellResult } from '../../src/analysis/judging/cell.js';
-import { summaries } from '../../src/analysis/sweep/summaries.js';
-import type { AxisColumn } from '../../src/report/axis-columns.js';
-import { csvPieces } from '../../src/report/csv.js';
-import { runTable } from '../../src/report/run-table.js';
-import { mean } from '../../src/run/statistics/statistics.js';
+import type { CellResult } from '../../src/analysis/judging/cell.ts';
+import { summaries } from '../../src/analysis/sweep/summaries.ts';
+import type { AxisColumn } from '../../src/report/axis-columns.ts';
+import { csvPieces } from '../../src/report/csv.ts';
+import { runTable } from '../../src/report/run-table.ts';
+import { mean } from '../../src/run/statistics/statistics.ts';
 
 const axis = (name: string): AxisColumn => ({ name, type: 'text', valueIn: (cell) => cell[name] });
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { colors } from '../../src/report/table.js';
-import type { RunResult, SweepRow } from '../../src/run/result.js';
-import { runText } from '../../src/tools/run/text.js';
-import { sweepText } from '../../src/tools/sweep/text.js';
+import { colors } from '../../src/report/table.ts';
+import type { RunResult, SweepRow } from '../../src/run/result.ts';
+import { runText } from '../../src/tools/run/text.ts';
+import { sweepText } from '../../src/tools/sweep/text.ts';
 
 const PLAIN = colors(false);
 

@@ -6,9 +6,9 @@
 import { mean, min, sum } from 'd3-array';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../src/library.js';
-import { RUNS_ALL_TESTS } from '../all-tests.js';
-import { SEEDS } from '../seeds.js';
+import { parseScenario, runScenario } from '../../src/library.ts';
+import { RUNS_ALL_TESTS } from '../all-tests.ts';
+import { SEEDS } from '../seeds.ts';
 
 const anyCluster = fc.record({
   size: fc.constantFrom(3, 3, 4, 5, 7),

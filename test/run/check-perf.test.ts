@@ -1,8 +1,8 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { shippedScenario } from '../../src/tools/reproduce/runner.js';
-import { goldenResult, OPTIONS } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { shippedScenario } from '../../src/tools/reproduce/runner.ts';
+import { goldenResult, OPTIONS } from './scenarios.ts';
 
 function figuresWith(set: Readonly<Record<string, string>>) {
   const { metrics } = runScenario(shippedScenario('check-perf', set), OPTIONS).result;

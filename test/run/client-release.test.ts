@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { clientRelease } from '../../src/model/client/release.js';
-import { runScenario } from '../../src/run/run.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { clientRelease } from '../../src/model/client/release.ts';
+import { runScenario } from '../../src/run/run.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 type Settings = Record<string, string>;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const CLUSTER = `
 name: clock

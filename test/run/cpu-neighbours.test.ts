@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Cpu, Program, Simulator } from '../../src/engine/index.js';
-import { startCpuNeighbours } from '../../src/run/cpu-neighbours.js';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, PUTS, resolved } from './scenarios.js';
+import { Cpu, Program, Simulator } from '../../src/engine/index.ts';
+import { startCpuNeighbours } from '../../src/run/cpu-neighbours.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, PUTS, resolved } from './scenarios.ts';
 
 /** Starts a 1 ms task every 10 ms for a minute. Returns how long each task took, in ms, shortest first. */
 function durations(busyRatio: number, cores: number): number[] {

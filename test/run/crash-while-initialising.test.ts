@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { Streams } from '../../src/engine/index.js';
-import { runScenario } from '../../src/run/index.js';
-import { SEEDS } from '../seeds.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { Streams } from '../../src/engine/index.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { SEEDS } from '../seeds.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const INIT = `
 name: init

@@ -1,7 +1,7 @@
 /* A run lasts until its declared load has finished, and reports any part of that load that never began. */
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../src/library.js';
-import { notInjectedText } from '../../src/run/measuring/not-injected.js';
+import { parseScenario, runScenario } from '../../src/library.ts';
+import { notInjectedText } from '../../src/run/measuring/not-injected.ts';
 
 function run(workload: object, more: object = {}) {
   const text = JSON.stringify({ name: 'load', cluster: { leader: 'm1' }, workload, stop: { after: '10s' }, ...more });

@@ -1,9 +1,9 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { Observations } from '../../src/model/observations.js';
-import { runScenario } from '../../src/run/run.js';
-import { goldenResult, OPTIONS, resolved } from './scenarios.js';
+import { Observations } from '../../src/model/observations.ts';
+import { runScenario } from '../../src/run/run.ts';
+import { goldenResult, OPTIONS, resolved } from './scenarios.ts';
 
 const TEXT = readFileSync(new URL('../../scenarios/full-database.yaml', import.meta.url), 'utf8');
 const NO_SPACE = 'etcdserver: mvcc: database space exceeded';

@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { isEventful, verdictOf } from '../../src/explain/verdict/verdict.js';
-import { runScenario } from '../../src/run/run.js';
-import { recorded } from '../page/recorded.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { isEventful, verdictOf } from '../../src/explain/verdict/verdict.ts';
+import { runScenario } from '../../src/run/run.ts';
+import { recorded } from '../page/recorded.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 function metricsOf(text: string, set: Readonly<Record<string, string>> = {}): Readonly<Record<string, number>> {
   const { metrics } = runScenario(resolved(text, set), OPTIONS).result;

@@ -1,8 +1,8 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { goldenResult, OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { goldenResult, OPTIONS, resolved } from './scenarios.ts';
 
 /** Returns a built-in scenario's results, so that the tests can check the claims in its description. */
 function run(name: string, set?: Record<string, string>, replication = 0) {

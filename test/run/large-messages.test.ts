@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../src/index.js';
-import { resultWarnings } from '../../src/run/measuring/result-warnings.js';
+import { parseScenario, runScenario } from '../../src/index.ts';
+import { resultWarnings } from '../../src/run/measuring/result-warnings.ts';
 
 function run(large: object, version = '3.6.18') {
   const streams = {

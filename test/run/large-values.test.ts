@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 /** The clients write through m1, whose link to the leader is slow. */
 const FORWARDED = `

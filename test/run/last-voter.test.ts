@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runScenario } from '../../src/run/run.js';
-import { resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/run.ts';
+import { resolved } from './scenarios.ts';
 
 it("replacing a cluster's only member is refused, and causes no request errors", () => {
   const scenario = resolved(`

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/run.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/run.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const CUT_OFF = `name: events
 cluster: { members: 3, leader: m1 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../src/model/client/index.js';
-import { runScenario } from '../../src/run/index.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import type { Operation } from '../../src/model/client/index.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const CLUSTER = `
 name: learner

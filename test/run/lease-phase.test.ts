@@ -1,10 +1,10 @@
 import { mean } from 'd3-array';
 import { expect, test } from 'vitest';
-import { sweepAnswer } from '../../src/explain/sweep/sweep-answer.js';
-import { parseScenario, runScenario, type Settings } from '../../src/library.js';
-import { Observations } from '../../src/model/observations.js';
-import { runScenario as runResolved } from '../../src/run/run.js';
-import { DISK, madeUpSweep } from '../explain/sweep/made-up-sweep.js';
+import { sweepAnswer } from '../../src/explain/sweep/sweep-answer.ts';
+import { parseScenario, runScenario, type Settings } from '../../src/library.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { runScenario as runResolved } from '../../src/run/run.ts';
+import { DISK, madeUpSweep } from '../explain/sweep/made-up-sweep.ts';
 
 const TEXT = `name: sessions
 cluster: { members: 3, leader: m1 }

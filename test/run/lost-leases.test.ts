@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { runScenario } from '../../src/run/run.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/run.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 function counts(text: string, set: Record<string, string> = {}) {
   const { metrics } = runScenario(resolved(`name: leases\n${text}`, set), OPTIONS).result;

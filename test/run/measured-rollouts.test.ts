@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { measured } from '../measurements.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { measured } from '../measurements.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const read = (file: string): string => readFileSync(measured('kubernetes-1.34-running', file), 'utf8');
 const trials: { rtt_ms: number; machine: string; measured_s: number }[] = parse(read('rollouts.csv'), {

@@ -1,8 +1,8 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/run.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/run.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const TEXT = readFileSync(new URL('../../scenarios/month-of-growth.yaml', import.meta.url), 'utf8');
 

@@ -1,8 +1,8 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { shippedScenario } from '../../src/tools/reproduce/runner.js';
-import { goldenResult, OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { shippedScenario } from '../../src/tools/reproduce/runner.ts';
+import { goldenResult, OPTIONS, resolved } from './scenarios.ts';
 
 function figuresOf(scenario: ReturnType<typeof resolved>) {
   const { result } = runScenario(scenario, OPTIONS);

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const CLUSTER = `
 name: events

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { Cluster } from '../../src/run/cluster.js';
-import { OverloadTool } from '../../src/run/overload-tool.js';
-import { settle } from '../../src/run/settle.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { countingWrites } from '../model/network/writes.js';
+import { Cluster } from '../../src/run/cluster.ts';
+import { OverloadTool } from '../../src/run/overload-tool.ts';
+import { settle } from '../../src/run/settle.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { countingWrites } from '../model/network/writes.ts';
 
 /** Builds the thesis's cluster, and stores the value that the load will read. */
 function prepared() {

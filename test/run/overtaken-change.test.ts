@@ -1,8 +1,8 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { goldenResult, OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { goldenResult, OPTIONS, resolved } from './scenarios.ts';
 
 const SCENARIO = readFileSync('scenarios/overtaken-change.yaml', 'utf8');
 const MISCOUNT = 'm3 applies an old membership change after a snapshot, and takes m1, m2 and m3 for the voters';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { emptyFolder, inFolder, invoke } from '../cli/invoke.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { emptyFolder, inFolder, invoke } from '../cli/invoke.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const CLUSTER = `
 name: reconfig

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { RESOURCES, remediesOf } from '../../src/analysis/resources.js';
-import { ETCD_ERRORS } from '../../src/model/api/index.js';
-import { limitWarnings } from '../../src/run/release-limits.js';
-import { resolved } from './scenarios.js';
+import { RESOURCES, remediesOf } from '../../src/analysis/resources.ts';
+import { ETCD_ERRORS } from '../../src/model/api/index.ts';
+import { limitWarnings } from '../../src/run/release-limits.ts';
+import { resolved } from './scenarios.ts';
 
 function clusterOf(cluster: object, kind = 'idle') {
   const document = { name: 'a', cluster, workload: { kind }, stop: { after: '1s' } };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { RequestEvent } from '../../src/model/api/index.js';
-import { type Observation, Observations } from '../../src/model/observations.js';
-import { get, put, TestCluster } from '../model/etcd/cluster-fixture.js';
+import type { RequestEvent } from '../../src/model/api/index.ts';
+import { type Observation, Observations } from '../../src/model/observations.ts';
+import { get, put, TestCluster } from '../model/etcd/cluster-fixture.ts';
 
 /** Returns the events, in order, that occur while `member` handles `request`. */
 function observed(member: string, request: ReturnType<typeof put> | ReturnType<typeof get>): Observation[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, PUTS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, PUTS, resolved } from './scenarios.ts';
 
 describe('a run', () => {
   it('is byte-identical when repeated, and differs between replications', () => {

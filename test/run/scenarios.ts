@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { RunResult } from '../../src/run/index.js';
-import { type ParseOptions, parseScenario, type ResolvedScenario } from '../../src/scenario/index.js';
+import type { RunResult } from '../../src/run/index.ts';
+import { type ParseOptions, parseScenario, type ResolvedScenario } from '../../src/scenario/index.ts';
 
 /** Three members with a 5 ms one-way delay, and one client that sends sequential puts with round robin. */
 export const PUTS = `

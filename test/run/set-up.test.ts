@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { explainRun, parseScenario, runScenario } from '../../src/library.js';
+import { explainRun, parseScenario, runScenario } from '../../src/library.ts';
 
 const parsed = (scenario: object) =>
   parseScenario(JSON.stringify({ name: 'test', cluster: { leader: 'm1' }, ...scenario }));

@@ -1,8 +1,8 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { Observations } from '../../src/model/observations.js';
-import { runScenario } from '../../src/run/index.js';
-import { shippedScenario } from '../../src/tools/reproduce/runner.js';
+import { Observations } from '../../src/model/observations.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { shippedScenario } from '../../src/tools/reproduce/runner.ts';
 
 /** Runs the scenario, and counts failed requests per target member, starting 6 s after the last election. */
 function runWith(leader: string) {

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../src/run/run.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/run.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 /** Returns the peer traffic in GB. The snapshot arrives within seconds, but takes half a minute to write. */
 const sentGb = (fault = '') => {

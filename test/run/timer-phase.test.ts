@@ -3,11 +3,11 @@
  * test/properties/timer-phase.test.ts checks the means.
  */
 import { describe, expect, test } from 'vitest';
-import { withFaults } from '../../src/analysis/judging/experiments/experiment-runner.js';
-import { keyOf } from '../../src/host/cache/key.js';
-import { runScenario } from '../../src/run/index.js';
-import type { ResolvedScenario } from '../../src/scenario/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { withFaults } from '../../src/analysis/judging/experiments/experiment-runner.ts';
+import { keyOf } from '../../src/host/cache/key.ts';
+import { runScenario } from '../../src/run/index.ts';
+import type { ResolvedScenario } from '../../src/scenario/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const HUNG_LEADER = `
 name: hung-leader

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 /** The setup on which TLS was measured: one machine with two cores, and data in memory. */
 const TESTBED = `

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Observations } from '../../src/model/observations.js';
-import { runScenario } from '../../src/run/index.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { OPTIONS, resolved } from './scenarios.js';
+import { Observations } from '../../src/model/observations.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { OPTIONS, resolved } from './scenarios.ts';
 
 const CLUSTER = `
 name: upgrade

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { modelProblem } from '../../src/host/files/models.js';
-import { recordingProblem } from '../../src/host/files/trace-file.js';
-import { formatScenarioError, parseScenario } from '../../src/scenario/index.js';
-import { BAD_FILES, BAD_FOLDER } from './bad-files.js';
+import { modelProblem } from '../../src/host/files/models.ts';
+import { recordingProblem } from '../../src/host/files/trace-file.ts';
+import { formatScenarioError, parseScenario } from '../../src/scenario/index.ts';
+import { BAD_FILES, BAD_FOLDER } from './bad-files.ts';
 
 /*
  * Checks the exact error messages for each invalid file. After a deliberate change of wording, run

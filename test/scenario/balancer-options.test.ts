@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runSweep, type SweepOptions } from '../../src/index.js';
-import { invoke } from '../cli/invoke.js';
+import { parseScenario, runSweep, type SweepOptions } from '../../src/index.ts';
+import { invoke } from '../cli/invoke.ts';
 
 /** After the move, pick leader writes through a follower until its next poll. */
 const TEXT = `

@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { textOfRun } from '../../src/explain/report/run-list.js';
-import { parseScenario } from '../../src/index.js';
-import { emptyFolder, inFolder, invoke } from '../cli/invoke.js';
-import { SEEDS, Sometimes } from '../seeds.js';
+import { textOfRun } from '../../src/explain/report/run-list.ts';
+import { parseScenario } from '../../src/index.ts';
+import { emptyFolder, inFolder, invoke } from '../cli/invoke.ts';
+import { SEEDS, Sometimes } from '../seeds.ts';
 
 type Data = Record<string, unknown>;
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { asSettings, changed } from '../../src/scenario/change.js';
-import { applySettings } from '../../src/scenario/settings.js';
+import { asSettings, changed } from '../../src/scenario/change.ts';
+import { applySettings } from '../../src/scenario/settings.ts';
 
 const DOCUMENT = {
   cluster: { members: [{ name: 'm1', disk: { fsync: '1ms', sync: '2ms' } }, 'm2'], disk: 'ssd' },

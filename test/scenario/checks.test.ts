@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { recordingProblem } from '../../src/host/files/trace-file.js';
-import { parseScenario, type Setting } from '../../src/scenario/index.js';
-import { emptyFolder } from '../cli/invoke.js';
-import { IS_POSIX } from '../platform.js';
-import { execFileSync } from '../processes.js';
+import { recordingProblem } from '../../src/host/files/trace-file.ts';
+import { parseScenario, type Setting } from '../../src/scenario/index.ts';
+import { emptyFolder } from '../cli/invoke.ts';
+import { IS_POSIX } from '../platform.ts';
+import { execFileSync } from '../processes.ts';
 
 const HEAD = 'name: good\ndescription: A test.\nworkload: { kind: sequential, operations: put, count: 10 }\n';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withoutCommentSecrets } from '../../src/scenario/comment-secrets.js';
+import { withoutCommentSecrets } from '../../src/scenario/comment-secrets.ts';
 
 test.each([
   [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conflictsBetween, conflictsWithAxes, formatScenarioError, parseScenario } from '../../src/scenario/index.js';
+import { conflictsBetween, conflictsWithAxes, formatScenarioError, parseScenario } from '../../src/scenario/index.ts';
 
 function set(...given: readonly string[]) {
   return given.map((text) => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { meanUs } from '../../src/engine/index.js';
-import { formatScenarioError, parseScenario } from '../../src/scenario/index.js';
-import { countedBetween, pastedHistogram } from '../../src/scenario/pasted-histogram.js';
+import { meanUs } from '../../src/engine/index.ts';
+import { formatScenarioError, parseScenario } from '../../src/scenario/index.ts';
+import { countedBetween, pastedHistogram } from '../../src/scenario/pasted-histogram.ts';
 
 const HEAD = 'name: good\ndescription: A test.\nworkload: { kind: sequential, operations: put, count: 10 }\n';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from 'vitest';
-import { parseScenario } from '../../src/scenario/index.js';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 function raftOf(lines: readonly string[]) {
   const text = ['name: timer', 'description: How long?', 'cluster:', '  raft:', ...lines.map((line) => `    ${line}`)];

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { withFaults } from '../../src/analysis/judging/experiments/experiment-runner.js';
-import { Observations, parseScenario, runScenario, type Settings } from '../../src/index.js';
-import { notInjectedIn } from '../../src/run/measuring/not-injected.js';
-import { withDrawnTimes } from '../../src/scenario/fault-times.js';
+import { withFaults } from '../../src/analysis/judging/experiments/experiment-runner.ts';
+import { Observations, parseScenario, runScenario, type Settings } from '../../src/index.ts';
+import { notInjectedIn } from '../../src/run/measuring/not-injected.ts';
+import { withDrawnTimes } from '../../src/scenario/fault-times.ts';
 
 const TEXT = `
 name: drawn

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { fullPath } from '../../src/scenario/find-path.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { invoke } from '../cli/invoke.js';
+import { fullPath } from '../../src/scenario/find-path.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { invoke } from '../cli/invoke.ts';
 
 const PLAIN = 'name: a\nworkload: { kind: open-loop, operations: put, rate: 1/s }\n';
 

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { runSweep } from '../../src/library.js';
-import { formatScenarioError, type ParseOptions, parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
+import { runSweep } from '../../src/library.ts';
+import { formatScenarioError, type ParseOptions, parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.ts';
 
 const PLAIN = 'name: a\nworkload: { kind: sequential, operations: put, count: 5 }\n';
 const FAR = `${PLAIN}network: { hosts: { m3: { egress: { delay: 50ms } } } }\n`;

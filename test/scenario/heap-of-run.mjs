@@ -1,8 +1,8 @@
 // Usage: node --expose-gc heap-of-run.mjs SCENARIO. Runs the given scenario text, and prints the heap growth in bytes.
 
-import { Observations } from '../../dist/model/observations.js';
-import { runScenario } from '../../dist/run/run.js';
-import { parseScenario } from '../../dist/scenario/index.js';
+import { Observations } from '../../src/model/observations.ts';
+import { runScenario } from '../../src/run/run.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 function usedBytes() {
   globalThis.gc();

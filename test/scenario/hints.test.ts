@@ -3,10 +3,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { yamlLine } from '../../src/scenario/examples.js';
-import { parseScenario, type ScenarioError } from '../../src/scenario/index.js';
-import { isMap, type KeyPath, parsePath, valueAt, withValueAt } from '../../src/scenario/path.js';
-import { SEEDS, Sometimes } from '../seeds.js';
+import { yamlLine } from '../../src/scenario/examples.ts';
+import { parseScenario, type ScenarioError } from '../../src/scenario/index.ts';
+import { isMap, type KeyPath, parsePath, valueAt, withValueAt } from '../../src/scenario/path.ts';
+import { SEEDS, Sometimes } from '../seeds.ts';
 
 function errorsOf(data: unknown): readonly ScenarioError[] {
   const parsed = parseScenario(JSON.stringify(data), 'a.yaml');

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { balancers } from '../../src/model/client/balancers/index.js';
-import { faults } from '../../src/model/faults/index.js';
-import { jsonSchema } from '../../src/scenario/json-schema.js';
+import { balancers } from '../../src/model/client/balancers/index.ts';
+import { faults } from '../../src/model/faults/index.ts';
+import { jsonSchema } from '../../src/scenario/json-schema.ts';
 
 interface Property {
   /** The keys that lead to the property, without list indices. */

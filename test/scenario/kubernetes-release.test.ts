@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { invoke } from '../cli/invoke.js';
+import { invoke } from '../cli/invoke.ts';
 
 const printed = async (line: string) => (await invoke(...line.split(' '))).stdout;
 const SWEEP = 'sweep thesis-init-time --set delay=0ms --replications 1 --jobs 1';

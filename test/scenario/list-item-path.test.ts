@@ -1,7 +1,7 @@
 /* The hints for a flag that is meant to set a key in an item of a list, such as `fault.at`. Each test follows the hint. */
 
 import { describe, expect, test } from 'vitest';
-import { invokeOn } from '../cli/invoke-scenario.js';
+import { invokeOn } from '../cli/invoke-scenario.ts';
 
 const NO_FAULTS = `name: mine
 cluster: { members: [{ name: m1 }, { name: m2 }, { name: m3 }], leader: m1 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { effectiveLossRatio } from '../../src/model/network/correlated-loss.js';
-import { invokeOn } from '../cli/invoke-scenario.js';
+import { effectiveLossRatio } from '../../src/model/network/correlated-loss.ts';
+import { invokeOn } from '../cli/invoke-scenario.ts';
 
 test("the estimate of the effective loss matches the series for netem's variate", () => {
   // The variate is the sum of (1 - c) c^k U_k. With c = 1/2, its distribution is the Fabius function, and F(1/4) = 5/72.

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, inFolder, invoke } from '../cli/invoke.js';
+import { emptyFolder, inFolder, invoke } from '../cli/invoke.ts';
 
 const scenario = (fault: string): string => `name: mine
 cluster:

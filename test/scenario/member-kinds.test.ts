@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseScenario } from '../../src/library.js';
-import { kindsByPlacement, kindsInRun } from '../../src/scenario/member-kinds.js';
+import { parseScenario } from '../../src/library.ts';
+import { kindsByPlacement, kindsInRun } from '../../src/scenario/member-kinds.ts';
 
 const TEXT = 'name: kinds\nworkload: { kind: open-loop, operations: put, rate: 1/s }\nstop: { after: 5s }';
 const ZONES = { 'cluster.apiservers': '3', 'network.zones': '{ rtt: 2ms, spread: [a, b, c] }' };

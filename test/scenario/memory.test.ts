@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { memoryUses } from '../../src/scenario/check-memory.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { execFileSync } from '../processes.js';
-import { resolved } from '../run/scenarios.js';
+import { memoryUses } from '../../src/scenario/check-memory.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { execFileSync } from '../processes.ts';
+import { resolved } from '../run/scenarios.ts';
 
 const text = (workload: string, rest = 'stop: { after: 1h }'): string => `name: a\nworkload: { ${workload} }\n${rest}`;
 const stream = (options: string): string => `kind: mixed, streams: { a: { ${options} } }`;

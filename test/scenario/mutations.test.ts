@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatScenarioError, parseScenario } from '../../src/scenario/index.js';
-import { SEEDS } from '../seeds.js';
+import { formatScenarioError, parseScenario } from '../../src/scenario/index.ts';
+import { SEEDS } from '../seeds.ts';
 
 const FOLDER = new URL('../../scenarios/', import.meta.url);
 const SHIPPED = readdirSync(FOLDER)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../src/library.js';
-import { parseScenario as readScenario } from '../../src/scenario/index.js';
+import { parseScenario, runScenario } from '../../src/library.ts';
+import { parseScenario as readScenario } from '../../src/scenario/index.ts';
 
 const parsed = (more: object) =>
   parseScenario(

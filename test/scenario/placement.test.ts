@@ -2,12 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { placementText } from '../../src/explain/words/placement.js';
-import { Observations } from '../../src/model/observations.js';
-import { runScenario } from '../../src/run/index.js';
-import { zoneAround } from '../../src/scenario/placement.js';
-import { emptyFolder, invoke } from '../cli/invoke.js';
-import { OPTIONS, resolved } from '../run/scenarios.js';
+import { placementText } from '../../src/explain/words/placement.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { runScenario } from '../../src/run/index.ts';
+import { zoneAround } from '../../src/scenario/placement.ts';
+import { emptyFolder, invoke } from '../cli/invoke.ts';
+import { OPTIONS, resolved } from '../run/scenarios.ts';
 
 const ZONES: Readonly<Record<string, string>> = { a1: 'dc1', a2: 'dc1', b1: 'dc2', b2: 'dc2', w: 'cloud' };
 const ORDERS = ['a1 a2 b1 b2 w', 'a1 b1 a2 b2 w', 'w b2 b1 a2 a1'];

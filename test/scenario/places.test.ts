@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parseScenario, type ResolvedScenario } from '../../src/scenario/index.js';
-import { LINK_PROFILES, ZONE_MATRICES } from '../../src/scenario/places.js';
+import { parseScenario, type ResolvedScenario } from '../../src/scenario/index.ts';
+import { LINK_PROFILES, ZONE_MATRICES } from '../../src/scenario/places.ts';
 
 function resolved(network: string): ResolvedScenario {
   const text = `name: t\ndescription: t\nnetwork: ${network}\nworkload: { kind: idle }\nstop: { after: 1s }\n`;

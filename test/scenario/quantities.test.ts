@@ -1,12 +1,12 @@
 /* The spellings of quantities, in each place that reads them. */
 
 import { assert, expect, test } from 'vitest';
-import { readAssertion } from '../../src/analysis/judging/assertions.js';
-import { quantityPattern, readValue } from '../../src/engine/index.js';
-import { type QuantityKind, UNIT_SIZES } from '../../src/engine/options/unit-names.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { SearchRange } from '../../src/tools/limit/range.js';
-import { invoke } from '../cli/invoke.js';
+import { readAssertion } from '../../src/analysis/judging/assertions.ts';
+import { quantityPattern, readValue } from '../../src/engine/index.ts';
+import { type QuantityKind, UNIT_SIZES } from '../../src/engine/options/unit-names.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { SearchRange } from '../../src/tools/limit/range.ts';
+import { invoke } from '../cli/invoke.ts';
 
 const fitsSchema = (type: QuantityKind, text: string): boolean =>
   new RegExp(`^${quantityPattern(type)}$`, 'u').test(text);

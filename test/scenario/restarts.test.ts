@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../src/run/index.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { OPTIONS, resolved } from '../run/scenarios.js';
+import { runScenario } from '../../src/run/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { OPTIONS, resolved } from '../run/scenarios.ts';
 
 const textOf = (cluster: string, ...faults: readonly string[]): string => `
 name: restarts

@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { toJson } from '../../src/report/json.js';
-import { jsonSchema, parseScenario } from '../../src/scenario/index.js';
+import { toJson } from '../../src/report/json.ts';
+import { jsonSchema, parseScenario } from '../../src/scenario/index.ts';
 
 const FOLDER = new URL('../../scenarios/', import.meta.url);
 const SHIPPED = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'));

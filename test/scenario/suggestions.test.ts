@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { readValue } from '../../src/engine/index.js';
-import { metricHint } from '../../src/run/measuring/metric-search.js';
-import { exampleAt, yamlLine } from '../../src/scenario/examples.js';
-import { fullPath } from '../../src/scenario/find-path.js';
-import { formatScenarioError, parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
-import { allOptions } from '../../src/scenario/option-at.js';
-import { formatPath } from '../../src/scenario/path.js';
-import { invoke } from '../cli/invoke.js';
+import { readValue } from '../../src/engine/index.ts';
+import { metricHint } from '../../src/run/measuring/metric-search.ts';
+import { exampleAt, yamlLine } from '../../src/scenario/examples.ts';
+import { fullPath } from '../../src/scenario/find-path.ts';
+import { formatScenarioError, parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.ts';
+import { allOptions } from '../../src/scenario/option-at.ts';
+import { formatPath } from '../../src/scenario/path.ts';
+import { invoke } from '../cli/invoke.ts';
 
 const PLAIN = 'name: a\nworkload: { kind: sequential, operations: put, count: 5 }\nstop: { after: 10s }\n';
 

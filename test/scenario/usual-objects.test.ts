@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { initialStateOf } from '../../src/model/etcd/index.js';
-import { parseScenario } from '../../src/scenario/index.js';
+import { initialStateOf } from '../../src/model/etcd/index.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
 
 /* Tests the prefill that makes a database as full as in a real Kubernetes cluster. */
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
+import { parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.ts';
 
 test.for([true, false])('a warm-up is rejected only if the workload declares beginsSteady (%s)', (beginsSteady) => {
   const own = { name: 'own', summary: 'prepares something', isEndless: () => true, prepare() {}, beginsSteady };

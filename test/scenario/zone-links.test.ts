@@ -1,11 +1,11 @@
 /* Jitter and loss between zones, checked against arithmetic. */
 
 import { expect, test } from 'vitest';
-import { Simulator } from '../../src/engine/index.js';
-import { Network } from '../../src/model/network/index.js';
-import { LOST } from '../../src/model/network/netem.js';
-import { parseScenario } from '../../src/scenario/index.js';
-import { invoke } from '../cli/invoke.js';
+import { Simulator } from '../../src/engine/index.ts';
+import { Network } from '../../src/model/network/index.ts';
+import { LOST } from '../../src/model/network/netem.ts';
+import { parseScenario } from '../../src/scenario/index.ts';
+import { invoke } from '../cli/invoke.ts';
 
 const parsed = (zones: string, more = '') =>
   parseScenario(

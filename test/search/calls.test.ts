@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Stream } from '../../src/engine/index.js';
-import { type CallTemplate, callShape, describeCalls, fillIn } from '../../src/search/members/call.js';
-import { CHECKED_FAULTS } from '../../src/search/members/drawn-faults.js';
-import { drawSchedule } from '../../src/search/members/random-schedule.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import { PLAIN_SETTINGS, scheduleShape } from '../../src/search/members/schedule.js';
-import { varySchedule } from '../../src/search/members/vary.js';
+import { Stream } from '../../src/engine/index.ts';
+import { type CallTemplate, callShape, describeCalls, fillIn } from '../../src/search/members/call.ts';
+import { CHECKED_FAULTS } from '../../src/search/members/drawn-faults.ts';
+import { drawSchedule } from '../../src/search/members/random-schedule.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { PLAIN_SETTINGS, scheduleShape } from '../../src/search/members/schedule.ts';
+import { varySchedule } from '../../src/search/members/vary.ts';
 
 test('random schedules serialize to valid JSON and cover every call, option and fault', () => {
   const schedules = Array.from({ length: 150 }, (_, i) => drawSchedule(new Stream(`drawn/${i}`), {}));

@@ -1,13 +1,13 @@
 // The view that invariants read is rebuilt from events. These tests compare it with the members themselves.
 import { afterEach, expect, test, vi } from 'vitest';
-import { ClusterView } from '../../src/checking/invariants/cluster-view.js';
-import type { Invariant, InvariantEvent } from '../../src/checking/invariants/invariant.js';
-import { Stream } from '../../src/engine/index.js';
-import { PlugInUse, recognise } from '../../src/host/plug-ins/index.js';
-import { Member } from '../../src/model/etcd/member.js';
-import type { MemoryStorage } from '../../src/model/raft/memory-storage.js';
-import { CoreNode } from '../../src/search/core/node.js';
-import { drawPlan, runPlan } from '../../src/search/run-plan.js';
+import { ClusterView } from '../../src/checking/invariants/cluster-view.ts';
+import type { Invariant, InvariantEvent } from '../../src/checking/invariants/invariant.ts';
+import { Stream } from '../../src/engine/index.ts';
+import { PlugInUse, recognise } from '../../src/host/plug-ins/index.ts';
+import { Member } from '../../src/model/etcd/member.ts';
+import type { MemoryStorage } from '../../src/model/raft/memory-storage.ts';
+import { CoreNode } from '../../src/search/core/node.ts';
+import { drawPlan, runPlan } from '../../src/search/run-plan.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

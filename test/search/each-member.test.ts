@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { withDecisions, withRules } from '../../src/checking/mutants/mutant.js';
-import type { MemberOverrides } from '../../src/model/etcd/index.js';
-import { runCoreSchedule } from '../../src/search/core/run.js';
-import type { CoreSchedule } from '../../src/search/core/schedule.js';
-import { mutantNamed } from '../../src/search/counterexample.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import { PLAIN_SETTINGS, type Schedule, type ScheduleStep } from '../../src/search/members/schedule.js';
+import { withDecisions, withRules } from '../../src/checking/mutants/mutant.ts';
+import type { MemberOverrides } from '../../src/model/etcd/index.ts';
+import { runCoreSchedule } from '../../src/search/core/run.ts';
+import type { CoreSchedule } from '../../src/search/core/schedule.ts';
+import { mutantNamed } from '../../src/search/counterexample.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { PLAIN_SETTINGS, type Schedule, type ScheduleStep } from '../../src/search/members/schedule.ts';
 
 const bug = (overrides: MemberOverrides) => ({ mutant: { name: 'test', source: '', property: '', overrides } });
 

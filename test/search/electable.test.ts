@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { MemberId } from '../../src/model/raft/types.js';
-import { someoneCanWin } from '../../src/search/electable.js';
+import type { MemberId } from '../../src/model/raft/types.ts';
+import { someoneCanWin } from '../../src/search/electable.ts';
 
 function member(id: number, { term, voters, lastIndex }: { term: number; voters: number[]; lastIndex: number }) {
   const electors = voters as MemberId[];

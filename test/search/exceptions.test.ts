@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { withDecisions, withRules } from '../../src/checking/mutants/mutant.js';
-import { variant } from '../../src/index.js';
-import type { MemberOverrides } from '../../src/model/etcd/index.js';
-import { explore } from '../../src/search/explore.js';
-import { checkSafety } from '../../src/tools/check/check-safety.js';
+import { withDecisions, withRules } from '../../src/checking/mutants/mutant.ts';
+import { variant } from '../../src/index.ts';
+import type { MemberOverrides } from '../../src/model/etcd/index.ts';
+import { explore } from '../../src/search/explore.ts';
+import { checkSafety } from '../../src/tools/check/check-safety.ts';
 
 function broken(): never {
   throw new TypeError('no such peer');

@@ -7,23 +7,23 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
-import { type FinalSummary, judgeLiveness } from '../../src/checking/liveness.js';
-import { withDecisions } from '../../src/checking/mutants/mutant.js';
-import type { Simulator } from '../../src/engine/index.js';
-import { ETCD_ERRORS } from '../../src/model/api/index.js';
-import { Subconnection } from '../../src/model/client/subconnection.js';
-import type { Member, MemberOverrides } from '../../src/model/etcd/index.js';
-import { LeadershipCheck, type LeadershipCheckParts } from '../../src/model/etcd/leadership-check.js';
-import { type Answered, Maintenance } from '../../src/model/etcd/maintenance.js';
-import { MemberProcess } from '../../src/model/etcd/member-process.js';
-import { Turns } from '../../src/model/network/turns.js';
-import { Observations } from '../../src/model/observations.js';
-import type { Entry } from '../../src/model/raft/types.js';
-import { type Elector, exitsIfItCampaigns, someoneCanWin } from '../../src/search/electable.js';
-import { type AnySchedule, runAtItsLevel } from '../../src/search/levels.js';
-import { LivenessJudge } from '../../src/search/members/liveness-judge.js';
-import { POLL_INTERVAL_US } from '../../src/search/members/recovery.js';
-import { withSeedThat } from './seed-search.js';
+import { type FinalSummary, judgeLiveness } from '../../src/checking/liveness.ts';
+import { withDecisions } from '../../src/checking/mutants/mutant.ts';
+import type { Simulator } from '../../src/engine/index.ts';
+import { ETCD_ERRORS } from '../../src/model/api/index.ts';
+import { Subconnection } from '../../src/model/client/subconnection.ts';
+import type { Member, MemberOverrides } from '../../src/model/etcd/index.ts';
+import { LeadershipCheck, type LeadershipCheckParts } from '../../src/model/etcd/leadership-check.ts';
+import { type Answered, Maintenance } from '../../src/model/etcd/maintenance.ts';
+import { MemberProcess } from '../../src/model/etcd/member-process.ts';
+import { Turns } from '../../src/model/network/turns.ts';
+import { Observations } from '../../src/model/observations.ts';
+import type { Entry } from '../../src/model/raft/types.ts';
+import { type Elector, exitsIfItCampaigns, someoneCanWin } from '../../src/search/electable.ts';
+import { type AnySchedule, runAtItsLevel } from '../../src/search/levels.ts';
+import { LivenessJudge } from '../../src/search/members/liveness-judge.ts';
+import { POLL_INTERVAL_US } from '../../src/search/members/recovery.ts';
+import { withSeedThat } from './seed-search.ts';
 
 const FOLDER = new URL('./found/', import.meta.url);
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runSchedule } from '../../src/search/members/run.js';
-import type { FaultStep, Schedule, Target } from '../../src/search/members/schedule.js';
+import { runSchedule } from '../../src/search/members/run.ts';
+import type { FaultStep, Schedule, Target } from '../../src/search/members/schedule.ts';
 
 function schedule(steps: readonly FaultStep[]): Schedule {
   return {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { withMethod } from '../../src/checking/mutants/mutant.js';
-import type { EarlyEnd } from '../../src/checking/replay/leases.js';
-import type { MemberEvent } from '../../src/model/etcd/index.js';
-import { mutantNamed, replaySchedule } from '../../src/search/counterexample.js';
-import { KNOWN_CAUSES, KnownCauses } from '../../src/search/members/known-behaviour.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import { PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.js';
-import { withSeedThat } from './seed-search.js';
-import { storedCases } from './stored-cases.js';
+import { withMethod } from '../../src/checking/mutants/mutant.ts';
+import type { EarlyEnd } from '../../src/checking/replay/leases.ts';
+import type { MemberEvent } from '../../src/model/etcd/index.ts';
+import { mutantNamed, replaySchedule } from '../../src/search/counterexample.ts';
+import { KNOWN_CAUSES, KnownCauses } from '../../src/search/members/known-behaviour.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.ts';
+import { withSeedThat } from './seed-search.ts';
+import { storedCases } from './stored-cases.ts';
 
 /** A written schedule, as a regression test: a leader is paused while a lease is renewed elsewhere. The seeds decide its races. */
 function outcomes(release: { release?: '3.6' }, mutant?: string): Set<string> {

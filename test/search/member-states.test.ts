@@ -4,10 +4,10 @@ import {
   mutantNamed,
   newCounterexample,
   replaySchedule,
-} from '../../src/search/counterexample.js';
-import type { AnySchedule } from '../../src/search/levels.js';
-import { Script } from './core/script.js';
-import { storedCases } from './stored-cases.js';
+} from '../../src/search/counterexample.ts';
+import type { AnySchedule } from '../../src/search/levels.ts';
+import { Script } from './core/script.ts';
+import { storedCases } from './stored-cases.ts';
 
 function linesOf(schedule: AnySchedule, mutant: string): string[] {
   const run = replaySchedule(schedule, { mutant: mutantNamed(mutant) });

@@ -1,11 +1,11 @@
 /* The members and clients of `check` are those of a scenario. */
 
 import { expect, test } from 'vitest';
-import { clientRelease } from '../../src/model/client/release.js';
-import { Observations } from '../../src/model/observations.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import { checkScenario } from '../../src/search/members/scenario.js';
-import { type FaultStep, PLAIN_SETTINGS } from '../../src/search/members/schedule.js';
+import { clientRelease } from '../../src/model/client/release.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { checkScenario } from '../../src/search/members/scenario.ts';
+import { type FaultStep, PLAIN_SETTINGS } from '../../src/search/members/schedule.ts';
 
 test('clients have the release of the cluster', () => {
   expect(checkScenario({ ...PLAIN_SETTINGS, release: '3.7' }).client.release).toEqual(clientRelease('3.7'));

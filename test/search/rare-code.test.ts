@@ -1,13 +1,13 @@
 // @module-tag long
 /* Bugs in code that runs only for second attempts, rare guards or quiet clusters. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { withDecisions } from '../../src/checking/mutants/mutant.js';
-import type { MemberOverrides } from '../../src/model/etcd/index.js';
-import { WatchHub } from '../../src/model/etcd/storage/index.js';
-import { etcdRules } from '../../src/model/raft/rules.js';
-import type { Message } from '../../src/model/raft/types.js';
-import { explore } from '../../src/search/explore.js';
-import { counterexampleOf } from '../../src/search/search.js';
+import { withDecisions } from '../../src/checking/mutants/mutant.ts';
+import type { MemberOverrides } from '../../src/model/etcd/index.ts';
+import { WatchHub } from '../../src/model/etcd/storage/index.ts';
+import { etcdRules } from '../../src/model/raft/rules.ts';
+import type { Message } from '../../src/model/raft/types.ts';
+import { explore } from '../../src/search/explore.ts';
+import { counterexampleOf } from '../../src/search/search.ts';
 
 const CORE_SEARCH = { seed: '1', runs: 0, coreRuns: 12_000 };
 const bug = (overrides: MemberOverrides) => ({ name: 'test', source: '', property: '', overrides });

@@ -1,16 +1,16 @@
 /* Bugs that need a state which the search has to draw on purpose: a whole minority down, a late snapshot, a clock. */
 
 import { describe, expect, test } from 'vitest';
-import { type Mutant, withDecisions, withRules, withVariant } from '../../src/checking/mutants/mutant.js';
-import { checkSafety, checkSchedule, type VariantDecisions, type VariantMember, variant } from '../../src/index.js';
-import { runCoreSchedule } from '../../src/search/core/run.js';
-import { newCounterexample, readCounterexample, replaySchedule } from '../../src/search/counterexample.js';
-import { explore } from '../../src/search/explore.js';
-import { describeSteps } from '../../src/search/levels.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import { PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.js';
-import { counterexampleOf } from '../../src/search/search.js';
-import { Script } from './core/script.js';
+import { type Mutant, withDecisions, withRules, withVariant } from '../../src/checking/mutants/mutant.ts';
+import { checkSafety, checkSchedule, type VariantDecisions, type VariantMember, variant } from '../../src/index.ts';
+import { runCoreSchedule } from '../../src/search/core/run.ts';
+import { newCounterexample, readCounterexample, replaySchedule } from '../../src/search/counterexample.ts';
+import { explore } from '../../src/search/explore.ts';
+import { describeSteps } from '../../src/search/levels.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.ts';
+import { counterexampleOf } from '../../src/search/search.ts';
+import { Script } from './core/script.ts';
 
 const mutantWith = (overrides: Mutant['overrides']) =>
   ({ name: 'test', source: '', property: '', overrides }) as Mutant;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { runSchedule } from '../../src/search/members/run.js';
-import { PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.js';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.ts';
 
 /** A follower is removed, and all messages are lost before the leader can tell anybody that the change is committed. */
 const ONLY_THE_LEADER_KNOWS_OF_A_REMOVAL: Omit<Schedule, 'seed'> = {

@@ -15,8 +15,8 @@ import {
   type VariantDecisions,
   type VariantMember,
   variant,
-} from '../../src/index.js';
-import { withSeedThat } from './seed-search.js';
+} from '../../src/index.ts';
+import { withSeedThat } from './seed-search.ts';
 
 const mine = (decisions: VariantDecisions) => variant({ name: 'mine', summary: 'a test', decisions });
 const stored = (file: string): Counterexample => JSON.parse(readFileSync(file, 'utf8'));

@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.js';
-import { KNOWN_CAUSES } from '../../src/search/members/known-behaviour.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import type { Schedule } from '../../src/search/members/schedule.js';
-import { withSeedThat } from './seed-search.js';
+import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.ts';
+import { KNOWN_CAUSES } from '../../src/search/members/known-behaviour.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import type { Schedule } from '../../src/search/members/schedule.ts';
+import { withSeedThat } from './seed-search.ts';
 
 function stored(name: string) {
   const { schedule, mutant } = readCounterexample(

@@ -1,11 +1,11 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { withMethod } from '../../src/checking/mutants/mutant.js';
-import { mutantNamed, replaySchedule } from '../../src/search/counterexample.js';
-import { keyEventTexts } from '../../src/search/diagram-folding.js';
-import { explore } from '../../src/search/explore.js';
-import { PLAIN_SETTINGS, type ScheduleStep } from '../../src/search/members/schedule.js';
-import { counterexampleOf } from '../../src/search/search.js';
+import { withMethod } from '../../src/checking/mutants/mutant.ts';
+import { mutantNamed, replaySchedule } from '../../src/search/counterexample.ts';
+import { keyEventTexts } from '../../src/search/diagram-folding.ts';
+import { explore } from '../../src/search/explore.ts';
+import { PLAIN_SETTINGS, type ScheduleStep } from '../../src/search/members/schedule.ts';
+import { counterexampleOf } from '../../src/search/search.ts';
 
 // When shrinking only removed steps, these counterexamples had 8 to 34 steps and 3 to 7 steps, respectively. A cluster of another size needs
 // another number of steps, so the size is fixed.

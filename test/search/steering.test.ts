@@ -1,16 +1,16 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { Stream } from '../../src/engine/index.js';
-import { type PlannedBatch, runBatch, Search } from '../../src/search/explore.js';
-import { drawPlan, runPlan, varyPlan } from '../../src/search/run-plan.js';
+import { Stream } from '../../src/engine/index.ts';
+import { type PlannedBatch, runBatch, Search } from '../../src/search/explore.ts';
+import { drawPlan, runPlan, varyPlan } from '../../src/search/run-plan.ts';
 import {
   addSituations,
   drawExamples,
   SituationCounter,
   type SituationTable,
   summaryOfTable,
-} from '../../src/search/steering/rarity.js';
-import { type Encounter, EncounterLog } from '../../src/search/steering/situations.js';
+} from '../../src/search/steering/rarity.ts';
+import { type Encounter, EncounterLog } from '../../src/search/steering/situations.ts';
 
 const encounter = (event: string): Encounter => ({
   event,

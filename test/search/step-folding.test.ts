@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { foldStepLines } from '../../src/search/step-folding.js';
+import { foldStepLines } from '../../src/search/step-folding.ts';
 
 const timed = (texts: readonly string[]) => texts.map((text, i) => `${i + 1} ms ${text}`);
 

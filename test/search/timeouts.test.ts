@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { withRules } from '../../src/checking/mutants/mutant.js';
-import { Stream } from '../../src/engine/index.js';
-import { mutantNamed } from '../../src/search/counterexample.js';
-import { drawSchedule } from '../../src/search/members/random-schedule.js';
-import { runSchedule } from '../../src/search/members/run.js';
-import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.js';
-import { shortTimeoutWarnings } from '../../src/search/members/timeouts.js';
-import { Shrinker } from '../../src/search/shrinker.js';
-import { emptyFolder, typed } from '../cli/invoke.js';
+import { withRules } from '../../src/checking/mutants/mutant.ts';
+import { Stream } from '../../src/engine/index.ts';
+import { mutantNamed } from '../../src/search/counterexample.ts';
+import { drawSchedule } from '../../src/search/members/random-schedule.ts';
+import { runSchedule } from '../../src/search/members/run.ts';
+import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from '../../src/search/members/schedule.ts';
+import { shortTimeoutWarnings } from '../../src/search/members/timeouts.ts';
+import { Shrinker } from '../../src/search/shrinker.ts';
+import { emptyFolder, typed } from '../cli/invoke.ts';
 
 const drawn = (settings: Partial<CheckSettings>): CheckSettings[] =>
   Array.from({ length: 30 }, (_, i) => drawSchedule(new Stream(`${i}`), { settings }).settings);

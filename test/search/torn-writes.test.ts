@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { Stream } from '../../src/engine/index.js';
-import { Observations } from '../../src/model/observations.js';
-import { drawCluster } from '../../src/search/core/random-cluster.js';
-import { runCoreSchedule, runRandomWalk } from '../../src/search/core/run.js';
-import type { CoreSchedule, CoreStep } from '../../src/search/core/schedule.js';
-import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.js';
-import { runAtItsLevel } from '../../src/search/levels.js';
-import type { Schedule } from '../../src/search/members/schedule.js';
-import { Script } from './core/script.js';
-import { withSeedThat } from './seed-search.js';
+import { Stream } from '../../src/engine/index.ts';
+import { Observations } from '../../src/model/observations.ts';
+import { drawCluster } from '../../src/search/core/random-cluster.ts';
+import { runCoreSchedule, runRandomWalk } from '../../src/search/core/run.ts';
+import type { CoreSchedule, CoreStep } from '../../src/search/core/schedule.ts';
+import { type Counterexample, mutantNamed, readCounterexample } from '../../src/search/counterexample.ts';
+import { runAtItsLevel } from '../../src/search/levels.ts';
+import type { Schedule } from '../../src/search/members/schedule.ts';
+import { Script } from './core/script.ts';
+import { withSeedThat } from './seed-search.ts';
 
 const stored = (path: string) => readCounterexample(readFileSync(path, 'utf8')) as Counterexample;
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { emptyFolder } from '../empty-folder.js';
+import { emptyFolder } from '../empty-folder.ts';
 
 describe('the working directory', () => {
   const root = process.cwd();

@@ -1,5 +1,5 @@
 import { type RunnerTask, type RunnerTestFile, type RunnerTestSuite, TestRunner } from 'vitest';
-import { useTags } from './program-tags.js';
+import { useTags } from './program-tags.ts';
 
 /** Gives each test the programs that its tags name. `beforeAll` and `afterAll` get those of their suite or file. */
 export default class TaggedRunner extends TestRunner {

@@ -1,5 +1,5 @@
-import { importedFiles } from './imports.js';
-import type { Source } from './source.js';
+import { importedFiles } from './imports.ts';
+import type { Source } from './source.ts';
 
 /** Finds import cycles, sorted by name: groups of files that all reach each other through imports or type imports. */
 export function importCircles(sources: readonly Source[]): string[][] {

@@ -1,4 +1,4 @@
-import type { Finding, Source } from './source.js';
+import type { Finding, Source } from './source.ts';
 
 const LONGEST = 400;
 const NO_CODE = /^\s*(\/\/|\/\*|\*( |\/|$)|$)/;

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import ts from 'typescript';
-import { type Finding, finding, nodesOf, parse, type Source } from './source.js';
+import { type Finding, finding, nodesOf, parse, type Source } from './source.ts';
 
 const WRAPPER = 'test/processes.ts';
 const MODULE = /^(?:node:)?child_process$/;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { colors, renderTable } from '../../src/report/table.js';
-import { linesOf, wrapLongLines } from '../../src/words/lines.js';
+import { colors, renderTable } from '../../src/report/table.ts';
+import { linesOf, wrapLongLines } from '../../src/words/lines.ts';
 
 test('long lines are wrapped with a hanging indent, and short lines are unchanged', () => {
   expect(wrapLongLines('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { posixWord, quotedFor } from '../../src/words/shell.js';
+import { posixWord, quotedFor } from '../../src/words/shell.ts';
 
 test.each([
   ['--seed', '--seed'],

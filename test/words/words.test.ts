@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { clockText, durationRange, durationText, exactDuration, millisecondsText } from '../../src/words/duration.js';
-import { capital, eitherOf, listed } from '../../src/words/list.js';
-import { counted, countText, countWord, percentText } from '../../src/words/number.js';
+import { clockText, durationRange, durationText, exactDuration, millisecondsText } from '../../src/words/duration.ts';
+import { capital, eitherOf, listed } from '../../src/words/list.ts';
+import { counted, countText, countWord, percentText } from '../../src/words/number.ts';
 
 describe('durations', () => {
   test('are rounded and printed in a suitable unit', () => {

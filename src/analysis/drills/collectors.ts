@@ -12,23 +12,23 @@
  * 2. A run with the failure. `failureCollector` gets that baseline, and judges against it: "no write for 1.7 s, normal after 2.4 s".
  */
 
-import type { Observations } from '../../model/observations.js';
-import type { Collector, Observer } from '../../run/collector.js';
-import { baselineWithQueues, type DrillBaseline, QUIET_RUN_US } from '../../run/impact/baseline.js';
-import { type DrillImpact, impactOf } from '../../run/impact/impact.js';
-import { RequestLog, type RunTimes, requestsWithoutFaults } from '../../run/impact/request-log.js';
-import { recordEvents } from '../../run/impact/run-events.js';
-import { hasQueued, usualQueuesOf, withoutUsualQueues } from '../../run/impact/usual-queues.js';
-import { exactValues } from '../../run/measuring/bounds.js';
-import { builtInMetric, isOfFamily } from '../../run/measuring/metric-key.js';
-import { isLoadPart } from '../../run/measuring/not-injected.js';
-import type { RunResult } from '../../run/result.js';
-import type { RunOutput } from '../../run/run.js';
-import { streamHarmsOf } from '../judging/harm.js';
-import { projectionsOf } from '../judging/projections.js';
-import { type OutcomeSeries, outcomeSeriesOf } from './outcome-series.js';
-import { type EarliestEnd, INJECTION_US } from './plan.js';
-import { CALM_US, hasSettled } from './watch-time.js';
+import type { Observations } from '../../model/observations.ts';
+import type { Collector, Observer } from '../../run/collector.ts';
+import { baselineWithQueues, type DrillBaseline, QUIET_RUN_US } from '../../run/impact/baseline.ts';
+import { type DrillImpact, impactOf } from '../../run/impact/impact.ts';
+import { RequestLog, type RunTimes, requestsWithoutFaults } from '../../run/impact/request-log.ts';
+import { recordEvents } from '../../run/impact/run-events.ts';
+import { hasQueued, usualQueuesOf, withoutUsualQueues } from '../../run/impact/usual-queues.ts';
+import { exactValues } from '../../run/measuring/bounds.ts';
+import { builtInMetric, isOfFamily } from '../../run/measuring/metric-key.ts';
+import { isLoadPart } from '../../run/measuring/not-injected.ts';
+import type { RunResult } from '../../run/result.ts';
+import type { RunOutput } from '../../run/run.ts';
+import { streamHarmsOf } from '../judging/harm.ts';
+import { projectionsOf } from '../judging/projections.ts';
+import { type OutcomeSeries, outcomeSeriesOf } from './outcome-series.ts';
+import { type EarliestEnd, INJECTION_US } from './plan.ts';
+import { CALM_US, hasSettled } from './watch-time.ts';
 
 /** What `failureCollector` has to know about the failure in its run. */
 export interface InjectedFailure {

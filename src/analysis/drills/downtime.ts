@@ -9,9 +9,9 @@
  */
 
 import { sum } from 'd3-array';
-import type { DrillImpact } from '../../run/impact/impact.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
+import type { DrillImpact } from '../../run/impact/impact.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.ts';
 
 /** How often each member or each zone fails, and how long it stays down. The user gives it. */
 export interface FailureRate {

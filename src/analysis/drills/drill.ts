@@ -1,5 +1,5 @@
-import type { Changes } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
+import type { Changes } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
 
 /** A standard failure that `etcdsim drill` injects into a scenario, to show its impact on users. */
 export interface Drill {

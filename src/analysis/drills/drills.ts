@@ -5,10 +5,10 @@
  * effects.
  */
 
-import { clusterVersionOf, ETCD_VERSIONS } from '../../model/etcd/release.js';
-import { machineOf } from '../../scenario/placement.js';
-import { type Drill, followersOf, type Injection, type SteadyScenario, type WrittenFault } from './drill.js';
-import { zoneLoss } from './zone-loss.js';
+import { clusterVersionOf, ETCD_VERSIONS } from '../../model/etcd/release.ts';
+import { machineOf } from '../../scenario/placement.ts';
+import { type Drill, followersOf, type Injection, type SteadyScenario, type WrittenFault } from './drill.ts';
+import { zoneLoss } from './zone-loss.ts';
 
 const NO_OTHER_MEMBER = { whyNot: 'there is no other member' };
 const MINUTE_US = 60_000_000;

@@ -7,11 +7,11 @@
  * failure.
  */
 
-export type { DrillBaseline, LatencyQuantiles } from '../../run/impact/baseline.js';
-export type { DrillImpact } from '../../run/impact/impact.js';
-export type { DrillResult } from './collectors.js';
-export type * from './drill.js';
-export { drills, drillsNamed } from './drills.js';
-export type { Counts, OutcomeSeries } from './outcome-series.js';
-export { type DrillPlan, planDrill } from './plan.js';
-export { type PreparedScenario, prepareForDrills } from './prepare.js';
+export type { DrillBaseline, LatencyQuantiles } from '../../run/impact/baseline.ts';
+export type { DrillImpact } from '../../run/impact/impact.ts';
+export type { DrillResult } from './collectors.ts';
+export type * from './drill.ts';
+export { drills, drillsNamed } from './drills.ts';
+export type { Counts, OutcomeSeries } from './outcome-series.ts';
+export { type DrillPlan, planDrill } from './plan.ts';
+export { type PreparedScenario, prepareForDrills } from './prepare.ts';

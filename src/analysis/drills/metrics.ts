@@ -1,9 +1,9 @@
-import type { DrillImpact } from '../../run/impact/impact.js';
-import { drillMetricName } from '../../run/measuring/metric-key.js';
-import type { MetricValue } from '../../run/result.js';
-import { DRILL_METRICS } from '../judging/assertions.js';
-import { isMaterial, rankOf } from '../judging/harm.js';
-import type { DrillPlan } from './plan.js';
+import type { DrillImpact } from '../../run/impact/impact.ts';
+import { drillMetricName } from '../../run/measuring/metric-key.ts';
+import type { MetricValue } from '../../run/result.ts';
+import { DRILL_METRICS } from '../judging/assertions.ts';
+import { isMaterial, rankOf } from '../judging/harm.ts';
+import type { DrillPlan } from './plan.ts';
 
 type Name = (typeof DRILL_METRICS)[number]['name'];
 

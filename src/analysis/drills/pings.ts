@@ -5,13 +5,13 @@
  * The drill itself always uses the scenario's own clients. Its slowest run is then repeated with the pings of an API server.
  */
 
-import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.js';
-import type { DrillImpact } from '../../run/impact/impact.js';
-import { asSettings } from '../../scenario/change.js';
-import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import type { SteadyScenario } from './drill.js';
-import type { DrillPlan } from './plan.js';
+import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.ts';
+import type { DrillImpact } from '../../run/impact/impact.ts';
+import { asSettings } from '../../scenario/change.ts';
+import { durationText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
+import type { SteadyScenario } from './drill.ts';
+import type { DrillPlan } from './plan.ts';
 
 export const PINGS = asSettings({
   'client.keepalive-time': `${ETCD_KEEPALIVE.keepaliveTimeUs / 1e6}s`,

@@ -13,11 +13,11 @@
  * A run that does not settle ends 300 s after the injection (`MAX_WATCH_US`).
  */
 
-import { asSettings, type Changes } from '../../scenario/change.js';
-import type { Setting } from '../../scenario/index.js';
-import type { Drill, Injection, NotApplicable, SteadyScenario } from './drill.js';
-import type { PreparedScenario } from './prepare.js';
-import { CALM_US, MAX_WATCH_US } from './watch-time.js';
+import { asSettings, type Changes } from '../../scenario/change.ts';
+import type { Setting } from '../../scenario/index.ts';
+import type { Drill, Injection, NotApplicable, SteadyScenario } from './drill.ts';
+import type { PreparedScenario } from './prepare.ts';
+import { CALM_US, MAX_WATCH_US } from './watch-time.ts';
 
 /** When failures are injected, µs from the start of the workload. */
 export const INJECTION_US = 4_000_000;

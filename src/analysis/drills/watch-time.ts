@@ -3,9 +3,9 @@
  * here means observing the run, and has nothing to do with etcd's watches.
  */
 
-import { latencyQuantilesOf } from '../../run/impact/baseline.js';
-import type { DrillImpact } from '../../run/impact/impact.js';
-import type { SeenRequest } from '../../run/impact/request-log.js';
+import { latencyQuantilesOf } from '../../run/impact/baseline.ts';
+import type { DrillImpact } from '../../run/impact/impact.ts';
+import type { SeenRequest } from '../../run/impact/request-log.ts';
 
 /** The maximum time for which a run goes on after its failure. */
 export const MAX_WATCH_US = 300_000_000;

@@ -6,12 +6,12 @@
  * with `design=far`, and `errors = 0` only with the other cases.
  */
 
-import { cellsOf, type ResolvedScenario } from '../../scenario/index.js';
-import { valueAt } from '../../scenario/path.js';
-import { applySettings } from '../../scenario/settings.js';
-import { pathsSetBy } from '../../scenario/sweep/cases.js';
-import { type Assertion, type CellValues, readAssertion } from './assertions.js';
-import { withFailureBounds } from './lost-work.js';
+import { cellsOf, type ResolvedScenario } from '../../scenario/index.ts';
+import { valueAt } from '../../scenario/path.ts';
+import { applySettings } from '../../scenario/settings.ts';
+import { pathsSetBy } from '../../scenario/sweep/cases.ts';
+import { type Assertion, type CellValues, readAssertion } from './assertions.ts';
+import { withFailureBounds } from './lost-work.ts';
 
 interface ParsedScenario {
   readonly scenario: Pick<ResolvedScenario, 'expect' | 'sweep'>;

@@ -1,9 +1,9 @@
-import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
-import type { Outcomes } from '../../run/measuring/outcomes.js';
-import type { ProbeSamples } from '../../run/measuring/probes/index.js';
-import type { RequestRates } from '../../run/measuring/request-rates.js';
-import type { MetricValue } from '../../run/result.js';
-import type { StartConditions } from '../../run/start-conditions.js';
+import type { LatencyCounts } from '../../run/measuring/latency-counts.ts';
+import type { Outcomes } from '../../run/measuring/outcomes.ts';
+import type { ProbeSamples } from '../../run/measuring/probes/index.ts';
+import type { RequestRates } from '../../run/measuring/request-rates.ts';
+import type { MetricValue } from '../../run/result.ts';
+import type { StartConditions } from '../../run/start-conditions.ts';
 
 /**
  * The result of one replication of one cell, which is one combination of a sweep's axes. Plain data, which is sent between threads and

@@ -11,18 +11,18 @@
  * and pick leader is better. With only the first two pairs of the three that were planned, it is `not-comparable`.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { valuesOf } from '../../run/measuring/bounds.js';
-import { GOALS } from '../../run/measuring/metrics.js';
-import type { PairedComparison } from '../../run/result.js';
-import { SIGNIFICANCE_LEVEL } from '../../run/statistics/statistics.js';
-import { type Estimate, estimateOf } from '../statistics/estimate.js';
-import { adjustedSignificanceLevel } from '../statistics/many-comparisons.js';
-import type { CellResult } from './cell.js';
-import { isPodStart } from './cut-short.js';
-import { isCertain, isIncomparable, isMaterial } from './harm.js';
-import { meaningOf } from './metric-meaning.js';
-import { type ComparedMetric, compareRuns, type PairableRun } from './paired-runs.js';
+import { groupBy } from '../../engine/index.ts';
+import { valuesOf } from '../../run/measuring/bounds.ts';
+import { GOALS } from '../../run/measuring/metrics.ts';
+import type { PairedComparison } from '../../run/result.ts';
+import { SIGNIFICANCE_LEVEL } from '../../run/statistics/statistics.ts';
+import { type Estimate, estimateOf } from '../statistics/estimate.ts';
+import { adjustedSignificanceLevel } from '../statistics/many-comparisons.ts';
+import type { CellResult } from './cell.ts';
+import { isPodStart } from './cut-short.ts';
+import { isCertain, isIncomparable, isMaterial } from './harm.ts';
+import { meaningOf } from './metric-meaning.ts';
+import { type ComparedMetric, compareRuns, type PairableRun } from './paired-runs.ts';
 
 export type Outcome =
   | Different

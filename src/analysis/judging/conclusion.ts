@@ -7,10 +7,10 @@
  */
 
 import { greatest } from 'd3-array';
-import { isOfDrill, isOfFamily } from '../../run/measuring/metric-key.js';
-import type { DifferenceRow } from '../../run/result.js';
-import { HARM_ORDER, harmClassOf, isDecisive, isIncomparable, isLarge } from './harm.js';
-import { meaningOf } from './metric-meaning.js';
+import { isOfDrill, isOfFamily } from '../../run/measuring/metric-key.ts';
+import type { DifferenceRow } from '../../run/result.ts';
+import { HARM_ORDER, harmClassOf, isDecisive, isIncomparable, isLarge } from './harm.ts';
+import { meaningOf } from './metric-meaning.ts';
 
 /** The difference in one metric between two designs, whose names are `value` and `baseline`. */
 export interface Pair extends DifferenceRow {

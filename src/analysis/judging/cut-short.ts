@@ -9,7 +9,7 @@
  */
 
 import { sum } from 'd3-array';
-import type { MetricValue, RunResult } from '../../run/result.js';
+import type { MetricValue, RunResult } from '../../run/result.ts';
 
 /** One metric in each run of a design. A count that a run does not report is 0. */
 type MetricValues = readonly (MetricValue | undefined)[];

@@ -14,10 +14,10 @@
  */
 
 import { sum } from 'd3-array';
-import { exactValues } from '../../run/measuring/bounds.js';
-import { isOfFamily } from '../../run/measuring/metric-key.js';
-import type { PairedComparison, RunResult } from '../../run/result.js';
-import { isOpen, isSignificant } from '../statistics/many-comparisons.js';
+import { exactValues } from '../../run/measuring/bounds.ts';
+import { isOfFamily } from '../../run/measuring/metric-key.ts';
+import type { PairedComparison, RunResult } from '../../run/result.ts';
+import { isOpen, isSignificant } from '../statistics/many-comparisons.ts';
 
 /** How large a difference has to be to be material. It has to reach both numbers. */
 interface Threshold {

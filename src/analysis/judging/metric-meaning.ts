@@ -8,10 +8,10 @@
  * Example: `time_to_quota` is in seconds, but higher is better, and it is no speed. So 8 GiB wins against 2 GiB, without a speed-up.
  */
 
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import type { MetricMeaning, RunResult } from '../../run/result.js';
-import { DRILL_METRICS } from './assertions.js';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import type { MetricMeaning, RunResult } from '../../run/result.ts';
+import { DRILL_METRICS } from './assertions.ts';
 
 const NO_WINNER: MetricMeaning = { better: 'neither', isSpeed: false };
 

@@ -6,13 +6,13 @@
  * lower bound, and requests that were still unanswered at the end.
  */
 
-import { missedFaultsOf, valueIn } from '../../run/measuring/bounds.js';
-import type { DifferenceRow, PairedComparison, Ratio } from '../../run/result.js';
-import { confidenceInterval, mean } from '../../run/statistics/statistics.js';
-import type { CellResult } from './cell.js';
-import { isCutShort } from './cut-short.js';
-import { meaningOf } from './metric-meaning.js';
-import { ratioOfMeans } from './ratio.js';
+import { missedFaultsOf, valueIn } from '../../run/measuring/bounds.ts';
+import type { DifferenceRow, PairedComparison, Ratio } from '../../run/result.ts';
+import { confidenceInterval, mean } from '../../run/statistics/statistics.ts';
+import type { CellResult } from './cell.ts';
+import { isCutShort } from './cut-short.ts';
+import { meaningOf } from './metric-meaning.ts';
+import { ratioOfMeans } from './ratio.ts';
 
 /** All that a comparison reads of a run. */
 export type PairableRun = Pick<CellResult, 'replication' | 'metrics'>;

@@ -4,10 +4,10 @@
  * regularly. The growth of a backlog is in seconds of latency per second.
  */
 
-import { builtInMetric } from '../../run/measuring/metric-key.js';
-import type { RunResult } from '../../run/result.js';
-import { durationText } from '../../words/duration.js';
-import { trimmed } from '../../words/number.js';
+import { builtInMetric } from '../../run/measuring/metric-key.ts';
+import type { RunResult } from '../../run/result.ts';
+import { durationText } from '../../words/duration.ts';
+import { trimmed } from '../../words/number.ts';
 
 /** The metrics of a run that are projections. Each is reported only if it warrants a warning; see meters/projections.ts. */
 export const PROJECTION_METRICS = [

@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
-import type { Ratio } from '../../run/result.js';
-import { mean, studentT95 } from '../../run/statistics/statistics.js';
+import type { Ratio } from '../../run/result.ts';
+import { mean, studentT95 } from '../../run/statistics/statistics.ts';
 
 /**
  * The ratio of two means, with its 95 % confidence interval from paired values.

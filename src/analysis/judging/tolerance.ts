@@ -7,9 +7,9 @@
  * Example: 90 % tolerates no failure in up to 9 runs, one in 10 to 19 runs, and two in 20.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { type Assertion, appliesTo, type MeasuredValues } from './assertions.js';
-import { type FailedRun, failedRuns } from './judgement.js';
+import { groupBy } from '../../engine/index.ts';
+import { type Assertion, appliesTo, type MeasuredValues } from './assertions.ts';
+import { type FailedRun, failedRuns } from './judgement.ts';
 
 type Tolerance = Pick<Assertion, 'percentOfRuns'>;
 type InCell = Pick<MeasuredValues, 'cell'>;

@@ -6,11 +6,11 @@
  * no confidence interval. Dropping the third run would have given 3 s.
  */
 
-import { hasAborted, missedFaultsOf, type NamedMetric, type Runs, valuesOf } from '../../run/measuring/bounds.js';
-import { notInjectedIn } from '../../run/measuring/not-injected.js';
-import type { Censoring } from '../../run/result.js';
-import { confidenceInterval, type Interval } from '../../run/statistics/statistics.js';
-import { separateGroups } from './groups.js';
+import { hasAborted, missedFaultsOf, type NamedMetric, type Runs, valuesOf } from '../../run/measuring/bounds.ts';
+import { notInjectedIn } from '../../run/measuring/not-injected.ts';
+import type { Censoring } from '../../run/result.ts';
+import { confidenceInterval, type Interval } from '../../run/statistics/statistics.ts';
+import { separateGroups } from './groups.ts';
 
 /** The mean of a metric with its confidence interval, and with notes on the runs whose values are incomplete. */
 export interface Estimate extends Interval, Censoring {}

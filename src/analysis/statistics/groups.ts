@@ -10,8 +10,8 @@
  * range. Of eight evenly spread values, 5 × 0.12⁶ = 0.001 % look like that, so these are two groups. No start took the mean of 45 s.
  */
 
-import { log, pow } from '../../engine/index.js';
-import type { RunGroup } from '../../run/result.js';
+import { log, pow } from '../../engine/index.ts';
+import type { RunGroup } from '../../run/result.ts';
 
 /** A group has at least this many runs, and this share of them. Fewer cannot be told from the outliers of a long tail. */
 const MIN_RUNS = 2;

@@ -6,9 +6,9 @@
  * did.
  */
 
-import type { DifferenceRow, PairedComparison } from '../../run/result.js';
-import { type Interval, SIGNIFICANCE_LEVEL, studentT95 } from '../../run/statistics/statistics.js';
-import { studentTQuantile, studentTTail } from '../../run/statistics/student-t.js';
+import type { DifferenceRow, PairedComparison } from '../../run/result.ts';
+import { type Interval, SIGNIFICANCE_LEVEL, studentT95 } from '../../run/statistics/statistics.ts';
+import { studentTQuantile, studentTTail } from '../../run/statistics/student-t.ts';
 
 /**
  * Whether the order of two means is unknown: the lower mean is only a lower bound or owes its lead to unanswered requests, the

@@ -9,8 +9,8 @@
  */
 
 import { mean, sum } from 'd3-array';
-import { partitionPoint } from '../../engine/index.js';
-import { studentTTail } from '../../run/statistics/student-t.js';
+import { partitionPoint } from '../../engine/index.ts';
+import { studentTTail } from '../../run/statistics/student-t.ts';
 
 /** One number per sample. */
 type Column = readonly number[];

@@ -9,13 +9,13 @@
  * `{ axis: 'cluster.members', value: '3' }`. Each cell with five members is then compared with the cell that has three members and the same delay.
  */
 
-import { nearest } from '../../engine/index.js';
-import { CHOICE_PATHS, choiceOptionAt } from '../../scenario/choice-options.js';
-import type { SweepAxis } from '../../scenario/config.js';
-import { InvalidScenario } from '../../scenario/error.js';
-import { valueAt } from '../../scenario/path.js';
-import { applySettings } from '../../scenario/settings.js';
-import { readQuantities } from '../../scenario/sweep/quantity.js';
+import { nearest } from '../../engine/index.ts';
+import { CHOICE_PATHS, choiceOptionAt } from '../../scenario/choice-options.ts';
+import type { SweepAxis } from '../../scenario/config.ts';
+import { InvalidScenario } from '../../scenario/error.ts';
+import { valueAt } from '../../scenario/path.ts';
+import { applySettings } from '../../scenario/settings.ts';
+import { readQuantities } from '../../scenario/sweep/quantity.ts';
 
 export const BALANCER_AXIS = 'client.balancer';
 export const DELAY_AXIS = 'network.members.egress.delay';

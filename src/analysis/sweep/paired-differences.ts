@@ -9,13 +9,13 @@
  * difference: pick leader minus round robin, at that delay and in that metric.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { valuesOf } from '../../run/measuring/bounds.js';
-import type { DifferenceRow, LeastRow } from '../../run/result.js';
-import { SIGNIFICANCE_LEVEL } from '../../run/statistics/statistics.js';
-import type { CellResult } from '../judging/cell.js';
-import { type ComparedMetric, compareRuns } from '../judging/paired-runs.js';
-import { type Estimate, estimateOf } from '../statistics/estimate.js';
+import { groupBy } from '../../engine/index.ts';
+import { valuesOf } from '../../run/measuring/bounds.ts';
+import type { DifferenceRow, LeastRow } from '../../run/result.ts';
+import { SIGNIFICANCE_LEVEL } from '../../run/statistics/statistics.ts';
+import type { CellResult } from '../judging/cell.ts';
+import { type ComparedMetric, compareRuns } from '../judging/paired-runs.ts';
+import { type Estimate, estimateOf } from '../statistics/estimate.ts';
 
 /** What to compare. */
 export interface Comparison {

@@ -2,10 +2,10 @@
  * Checks the size of a sweep before it runs.
  */
 
-import { InvalidScenario, type SweepConfig } from '../../scenario/index.js';
-import { countText, roughSize } from '../../words/number.js';
-import type { Precision } from './precision.js';
-import { FIRST_REPLICATIONS } from './replicate-until.js';
+import { InvalidScenario, type SweepConfig } from '../../scenario/index.ts';
+import { countText, roughSize } from '../../words/number.ts';
+import type { Precision } from './precision.ts';
+import { FIRST_REPLICATIONS } from './replicate-until.ts';
 
 /** How often the cells of a sweep run, and which of these runs are this process's. */
 export interface SweepPlan {

@@ -6,11 +6,11 @@
  * Example: with two cells and three replications, the indexes are 0 to 5. Shard 1/2 has 0, 2 and 4, and shard 2/2 has 1, 3 and 5.
  */
 
-import { cellsOf, type SweepConfig } from '../../scenario/index.js';
-import type { CellResult } from '../judging/cell.js';
-import { checkSweepSize, type SweepPlan } from './plan.js';
-import type { Precision } from './precision.js';
-import { replicationsWanted } from './replicate-until.js';
+import { cellsOf, type SweepConfig } from '../../scenario/index.ts';
+import type { CellResult } from '../judging/cell.ts';
+import { checkSweepSize, type SweepPlan } from './plan.ts';
+import type { Precision } from './precision.ts';
+import { replicationsWanted } from './replicate-until.ts';
 
 /** One replication of one cell. */
 export type PlannedRun = Pick<CellResult, 'index' | 'cell' | 'replication'>;

@@ -2,9 +2,9 @@
  * Parses the argument of `sweep --until`, which repeats runs until the confidence interval of a metric's mean is narrow enough.
  */
 
-import { type OptionType, readValue } from '../../engine/index.js';
-import { withMedian } from '../../run/measuring/metric-search.js';
-import { declarationOf, RUN_METRICS } from '../../run/measuring/metrics.js';
+import { type OptionType, readValue } from '../../engine/index.ts';
+import { withMedian } from '../../run/measuring/metric-search.ts';
+import { declarationOf, RUN_METRICS } from '../../run/measuring/metrics.ts';
 
 /** How narrow the 95 % interval of a metric's mean has to be: `total: 1%` is at most 1 % of the mean to either side. */
 export interface Precision {

@@ -10,12 +10,12 @@
  * number of runs, so the cell is taken to 15 x 1.2 x 1.2 = 22 runs for the next look.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { valuesOf } from '../../run/measuring/bounds.js';
-import { hasLowerBound } from '../../run/measuring/metrics.js';
-import { confidenceInterval, type Interval } from '../../run/statistics/statistics.js';
-import type { CellResult } from '../judging/cell.js';
-import { halfWidth, type Precision } from './precision.js';
+import { groupBy } from '../../engine/index.ts';
+import { valuesOf } from '../../run/measuring/bounds.ts';
+import { hasLowerBound } from '../../run/measuring/metrics.ts';
+import { confidenceInterval, type Interval } from '../../run/statistics/statistics.ts';
+import type { CellResult } from '../judging/cell.ts';
+import { halfWidth, type Precision } from './precision.ts';
 
 /**
  * Replications of every cell before the first look at its intervals.

@@ -5,8 +5,8 @@
  */
 
 import { sum } from 'd3-array';
-import { invariant, pow } from '../../engine/index.js';
-import { mean } from '../../run/statistics/statistics.js';
+import { invariant, pow } from '../../engine/index.ts';
+import { mean } from '../../run/statistics/statistics.ts';
 
 /** One observation that is needed: this alternative, in this replication. */
 export interface WantedObservation {

@@ -6,15 +6,15 @@
  * the cell (15 ms, pick leader) is compared with (15 ms, round robin).
  */
 
-import { groupBy } from '../../engine/index.js';
-import { valuesOf } from '../../run/measuring/bounds.js';
-import type { SweepRow } from '../../run/result.js';
-import { quartiles } from '../../run/statistics/statistics.js';
-import type { CellResult } from '../judging/cell.js';
-import { compareRuns } from '../judging/paired-runs.js';
-import { estimateOf } from '../statistics/estimate.js';
-import { withoutMisleadingInterval } from '../statistics/many-comparisons.js';
-import type { SweepBaseline } from './baseline.js';
+import { groupBy } from '../../engine/index.ts';
+import { valuesOf } from '../../run/measuring/bounds.ts';
+import type { SweepRow } from '../../run/result.ts';
+import { quartiles } from '../../run/statistics/statistics.ts';
+import type { CellResult } from '../judging/cell.ts';
+import { compareRuns } from '../judging/paired-runs.ts';
+import { estimateOf } from '../statistics/estimate.ts';
+import { withoutMisleadingInterval } from '../statistics/many-comparisons.ts';
+import type { SweepBaseline } from './baseline.ts';
 
 interface SummaryOptions {
   /** The metrics to include; default: all. */

@@ -10,11 +10,11 @@
  */
 
 import { deviation } from 'd3-array';
-import { Stream } from '../../engine/index.js';
-import { isOfFamily } from '../../run/measuring/metric-key.js';
-import type { ReproduceRow } from '../../run/result.js';
-import { mean, median } from '../../run/statistics/statistics.js';
-import { LEASE_COUNTS, type MetricValues, MILESTONES, TIMES_TO_LEADER, unitOf } from './observed.js';
+import { Stream } from '../../engine/index.ts';
+import { isOfFamily } from '../../run/measuring/metric-key.ts';
+import type { ReproduceRow } from '../../run/result.ts';
+import { mean, median } from '../../run/statistics/statistics.ts';
+import { LEASE_COUNTS, type MetricValues, MILESTONES, TIMES_TO_LEADER, unitOf } from './observed.ts';
 
 /** How often a correct simulation is rejected, over all its metrics. */
 export const FALSE_ALARM_RATIO = 0.05;

@@ -6,10 +6,10 @@
  * *allowance*.
  */
 
-import { optionValues } from '../../engine/index.js';
-import type { DrillBaseline } from '../../run/impact/baseline.js';
-import type { Setting } from '../../scenario/index.js';
-import { type Observed, operationOf } from './observed.js';
+import { optionValues } from '../../engine/index.ts';
+import type { DrillBaseline } from '../../run/impact/baseline.ts';
+import type { Setting } from '../../scenario/index.ts';
+import { type Observed, operationOf } from './observed.ts';
 
 /** How long the simulator takes for a call that a member answers at once, without any delay. A test checks it. */
 export const SIMULATED_CALL_MS = 0.9;

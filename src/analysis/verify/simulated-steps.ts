@@ -3,13 +3,13 @@
  * *attempt* is one injection of a step.
  */
 
-import type { FaultAttempt } from '../../model/faults/attempt.js';
-import { changeMembers } from '../../model/faults/change-members.js';
-import { moveLeader } from '../../model/faults/move-leader.js';
-import { stop } from '../../model/faults/stop.js';
-import type { Observations } from '../../model/observations.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import type { StepAttempt } from './observed.js';
+import type { FaultAttempt } from '../../model/faults/attempt.ts';
+import { changeMembers } from '../../model/faults/change-members.ts';
+import { moveLeader } from '../../model/faults/move-leader.ts';
+import { stop } from '../../model/faults/stop.ts';
+import type { Observations } from '../../model/observations.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import type { StepAttempt } from './observed.ts';
 
 /** An event with which a step ends, for the actions that do not report their end themselves. */
 interface Ending {

@@ -6,19 +6,19 @@
  * on the real side, and that are added to the simulation. A *replication* is a number that selects a run's random draws.
  */
 
-import type { FaultEvent } from '../../model/faults/index.js';
-import { Observations } from '../../model/observations.js';
-import type { ApiCaller } from '../../model/workload/events.js';
-import { baselineOf, type DrillBaseline } from '../../run/impact/baseline.js';
-import { faultPeriodOf, recordEvents } from '../../run/impact/run-events.js';
-import { isWrite, kindOf } from '../../run/measuring/request-tracker.js';
-import { faultSpans } from '../../run/recording/fault-spans.js';
-import { type RunOutput, runScenario } from '../../run/run.js';
-import { withOnlyFaults } from '../../run/timer-phase.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
-import { type MetricValues, MILESTONES, type Observed, type RecordedRequest, seenOf, valuesOf } from './observed.js';
-import { observeSteps } from './simulated-steps.js';
+import type { FaultEvent } from '../../model/faults/index.ts';
+import { Observations } from '../../model/observations.ts';
+import type { ApiCaller } from '../../model/workload/events.ts';
+import { baselineOf, type DrillBaseline } from '../../run/impact/baseline.ts';
+import { faultPeriodOf, recordEvents } from '../../run/impact/run-events.ts';
+import { isWrite, kindOf } from '../../run/measuring/request-tracker.ts';
+import { faultSpans } from '../../run/recording/fault-spans.ts';
+import { type RunOutput, runScenario } from '../../run/run.ts';
+import { withOnlyFaults } from '../../run/timer-phase.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.ts';
+import { type MetricValues, MILESTONES, type Observed, type RecordedRequest, seenOf, valuesOf } from './observed.ts';
+import { observeSteps } from './simulated-steps.ts';
 
 /** The maximum length of the run without faults, which suffices to learn the normal latencies. */
 const BASELINE_RUN_US = 10_000_000;

@@ -8,13 +8,13 @@
  * `model.furthest` is the state with the highest revision that the search reached. A *sighting* is what a watch or a read showed
  * of a revision, its *witness* is the response that showed it, and an *objection* says why a state contradicts it.
  */
-import { ETCD_ERRORS } from '../../model/api/index.js';
-import type { EtcdModel } from './etcd-model.js';
-import { coversKey, type EtcdOperation, makesRevision, partsOf, type TimedEtcdOperation } from './etcd-operation.js';
-import { describeRecord } from './etcd-words.js';
-import { LEASE_LIVES, type LeaseLives } from './lease-lives.js';
-import type { Objection } from './sightings.js';
-import type { Contradiction, ExplainedOperation } from './verdict.js';
+import { ETCD_ERRORS } from '../../model/api/index.ts';
+import type { EtcdModel } from './etcd-model.ts';
+import { coversKey, type EtcdOperation, makesRevision, partsOf, type TimedEtcdOperation } from './etcd-operation.ts';
+import { describeRecord } from './etcd-words.ts';
+import { LEASE_LIVES, type LeaseLives } from './lease-lives.ts';
+import type { Objection } from './sightings.ts';
+import type { Contradiction, ExplainedOperation } from './verdict.ts';
 
 /** The maximum number of earlier writes to show beside the blamed operation. */
 const MAX_RELATED = 3;

@@ -4,9 +4,9 @@
  * An *outside compaction* is one that no recorded client requested, such as etcd's auto-compaction. A history that has compactions is
  * taken to have all of them. In a history without any, an outside compaction may explain whatever is gone.
  */
-import { ETCD_ERRORS, type Request } from '../../model/api/index.js';
-import { partsOf, possibleFrom, revisionOf, type TimedEtcdOperation } from './etcd-operation.js';
-import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
+import { ETCD_ERRORS, type Request } from '../../model/api/index.ts';
+import { partsOf, possibleFrom, revisionOf, type TimedEtcdOperation } from './etcd-operation.ts';
+import { certaintyOf, type RecordedOperation } from './recorded-operation.ts';
 
 interface Compaction {
   readonly revision: number;

@@ -4,19 +4,19 @@
  *
  * An *answered* operation has a successful response. A write *makes* the revision in its response header.
  */
-import type { KeyValue } from '../../model/api/index.js';
+import type { KeyValue } from '../../model/api/index.ts';
 import {
   type AnsweredOperation,
   makesRevision,
   partsOf,
   shownKeys,
   type TimedEtcdOperation,
-} from './etcd-operation.js';
-import { quote } from './etcd-words.js';
-import { keyMismatch } from './execute.js';
-import { addTo, countWhile } from './lists.js';
-import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
-import type { TimedOperation } from './sequential-model.js';
+} from './etcd-operation.ts';
+import { quote } from './etcd-words.ts';
+import { keyMismatch } from './execute.ts';
+import { addTo, countWhile } from './lists.ts';
+import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
+import type { TimedOperation } from './sequential-model.ts';
 
 type Answered = TimedOperation<AnsweredOperation>;
 

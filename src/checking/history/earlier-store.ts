@@ -7,7 +7,7 @@
  *
  * Example: the first put gets revision 8, so the first revision is 7. A later range shows `b` of revision 5, so `b` was there all along.
  */
-import { ALL_KEYS_END, type KeyValue } from '../../model/api/index.js';
+import { ALL_KEYS_END, type KeyValue } from '../../model/api/index.ts';
 import {
   coversKey,
   type KeyRange,
@@ -18,11 +18,11 @@ import {
   revisionOf,
   shownKeys,
   type TimedEtcdOperation,
-} from './etcd-operation.js';
-import { type EtcdState, type HiddenKeys, withFingerprint } from './etcd-state.js';
-import { PersistentMap } from './persistent-map.js';
-import { type RecordedOperation, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
-import { eventsOf, type RecordedWatch } from './watch-guarantees.js';
+} from './etcd-operation.ts';
+import { type EtcdState, type HiddenKeys, withFingerprint } from './etcd-state.ts';
+import { PersistentMap } from './persistent-map.ts';
+import { type RecordedOperation, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
+import { eventsOf, type RecordedWatch } from './watch-guarantees.ts';
 
 export class EarlierStore implements HiddenKeys {
   /** The first revision; Infinity if no linearizable response has a revision. */

@@ -11,8 +11,8 @@
  * taken effect), `reached` (a member showed a revision) or an `outside-write` (by an unrecorded client). Unanswered operations
  * with the same *input key* are interchangeable.
  */
-import { ETCD_ERRORS, type Request } from '../../model/api/index.js';
-import { compactionsAgainst } from './compactions.js';
+import { ETCD_ERRORS, type Request } from '../../model/api/index.ts';
+import { compactionsAgainst } from './compactions.ts';
 import {
   type AnsweredOperation,
   type EtcdOperation,
@@ -20,15 +20,15 @@ import {
   type OrderedRequest,
   type TimedEtcdOperation,
   type UnansweredOperation,
-} from './etcd-operation.js';
-import { branchTaken, type EtcdState, type RevisionMode } from './etcd-state.js';
-import { executeAnswered, executeUnanswered } from './execute.js';
-import { addTo } from './lists.js';
-import type { LookAhead } from './look-ahead.js';
-import type { LostWrites } from './lost-writes.js';
-import { type Fingerprinted, PersistentMap, textHash } from './persistent-map.js';
-import type { Prerequisite, SequentialModel } from './sequential-model.js';
-import type { Objection, Sightings } from './sightings.js';
+} from './etcd-operation.ts';
+import { branchTaken, type EtcdState, type RevisionMode } from './etcd-state.ts';
+import { executeAnswered, executeUnanswered } from './execute.ts';
+import { addTo } from './lists.ts';
+import type { LookAhead } from './look-ahead.ts';
+import type { LostWrites } from './lost-writes.ts';
+import { type Fingerprinted, PersistentMap, textHash } from './persistent-map.ts';
+import type { Prerequisite, SequentialModel } from './sequential-model.ts';
+import type { Objection, Sightings } from './sightings.ts';
 
 interface Lease extends Fingerprinted {
   /** When its grant was invoked, if that was acknowledged. It tells leases with one id apart. */

@@ -13,10 +13,10 @@ import {
   type Response,
   type TxnOperation,
   type TxnOperationResponse,
-} from '../../model/api/index.js';
-import { type RecordedOperation, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
-import type { TimedOperation } from './sequential-model.js';
-import type { ExplainedOperation } from './verdict.js';
+} from '../../model/api/index.ts';
+import { type RecordedOperation, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
+import type { TimedOperation } from './sequential-model.ts';
+import type { ExplainedOperation } from './verdict.ts';
 
 const KEY_REQUESTS = ['range', 'put', 'delete-range', 'txn', 'lease-revoke'] as const;
 

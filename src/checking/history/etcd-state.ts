@@ -16,10 +16,10 @@ import {
   type TxnOperation,
   type TxnRequest,
   type WatchEvent,
-} from '../../model/api/index.js';
-import type { KeyRange } from './etcd-operation.js';
-import { type Fingerprinted, type PersistentMap, textHash } from './persistent-map.js';
-import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
+} from '../../model/api/index.ts';
+import type { KeyRange } from './etcd-operation.ts';
+import { type Fingerprinted, type PersistentMap, textHash } from './persistent-map.ts';
+import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
 
 interface StoredKey extends Fingerprinted {
   readonly kv: KeyValue;

@@ -2,10 +2,10 @@
  * Formats etcd requests, responses and keys as short texts, for the explanation of a failed history check. `a..b` is a key range,
  * and `a = "x" @5` is a key with its value and mod revision.
  */
-import type { KeyValue, Outcome, Request, TxnOperation } from '../../model/api/index.js';
-import type { KeyRange } from './etcd-operation.js';
-import type { RecordedOperation } from './recorded-operation.js';
-import type { ExplainedOperation } from './verdict.js';
+import type { KeyValue, Outcome, Request, TxnOperation } from '../../model/api/index.ts';
+import type { KeyRange } from './etcd-operation.ts';
+import type { RecordedOperation } from './recorded-operation.ts';
+import type { ExplainedOperation } from './verdict.ts';
 
 /** An operation as a row of an explanation. */
 export function describeRecord({

@@ -7,11 +7,11 @@
  * A *part* is one range, put or delete of a request. Its `Effect` has the keys that the model expects; `mayBeMore` is set if
  * there may be further keys, which are older than the history and which no response shows.
  */
-import type { KeyValue, RangeRequest, RangeResponse, Request, Response } from '../../model/api/index.js';
-import { type Part, partsOf, shownKeys, type UnansweredOperation } from './etcd-operation.js';
-import { branchTaken, Draft, type Effect, type EtcdState, type RevisionMode, WITH_REVISIONS } from './etcd-state.js';
-import { describeKeys, describeRequest, quote } from './etcd-words.js';
-import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
+import type { KeyValue, RangeRequest, RangeResponse, Request, Response } from '../../model/api/index.ts';
+import { type Part, partsOf, shownKeys, type UnansweredOperation } from './etcd-operation.ts';
+import { branchTaken, Draft, type Effect, type EtcdState, type RevisionMode, WITH_REVISIONS } from './etcd-state.ts';
+import { describeKeys, describeRequest, quote } from './etcd-words.ts';
+import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
 
 /** The state after a request with a response, or the mismatch. The response's header is not compared. */
 export function executeAnswered(

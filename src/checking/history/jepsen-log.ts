@@ -2,9 +2,9 @@
  * Parses the log of a Jepsen register test into operations. Each operation is a pair of lines with the same process number, such
  * as `3 :invoke :cas [1 2]` and, later, `3 :ok :cas [1 2]`.
  */
-import { HistoryError, type HistoryProblem } from './history-error.js';
-import type { RegisterOperation } from './register-model.js';
-import type { TimedOperation } from './sequential-model.js';
+import { HistoryError, type HistoryProblem } from './history-error.ts';
+import type { RegisterOperation } from './register-model.ts';
+import type { TimedOperation } from './sequential-model.ts';
 
 /** One operation of a Jepsen log. Times are line numbers; `client` is Jepsen's process. */
 export interface RegisterRecord extends TimedOperation<RegisterOperation> {

@@ -5,14 +5,14 @@
  * one of the given strings, and `oneOf` an object selected by its `kind`. A field whose name ends in `?` is optional.
  */
 
-import { count, flag, isObject, list, number, object, oneOf, type Shaped, text, words } from '../../engine/shape.js';
-import { jsonProblem } from '../../words/json-problem.js';
-import { HistoryError, type HistoryProblem } from './history-error.js';
-import { LeaseIds } from './lease-ids.js';
-import { completeOperation, completeWatch } from './optional-fields.js';
-import { type RecordedOperation, UNKNOWN } from './recorded-operation.js';
-import { requestShape } from './request-shape.js';
-import type { RecordedWatch } from './watch-guarantees.js';
+import { count, flag, isObject, list, number, object, oneOf, type Shaped, text, words } from '../../engine/shape.ts';
+import { jsonProblem } from '../../words/json-problem.ts';
+import { HistoryError, type HistoryProblem } from './history-error.ts';
+import { LeaseIds } from './lease-ids.ts';
+import { completeOperation, completeWatch } from './optional-fields.ts';
+import { type RecordedOperation, UNKNOWN } from './recorded-operation.ts';
+import { requestShape } from './request-shape.ts';
+import type { RecordedWatch } from './watch-guarantees.ts';
 
 /** The content of a JSON history. */
 export interface OperationHistory {

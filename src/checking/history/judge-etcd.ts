@@ -9,25 +9,25 @@
  * An *excuse* lets a lease expire early around a leader change, as it can in real etcd. An *outside* write or compaction is one
  * that no recorded client requested.
  */
-import { blame, blameSighting } from './blame.js';
-import { Compactions } from './compactions.js';
-import { findContradiction } from './contradictions.js';
-import { EarlierStore } from './earlier-store.js';
-import { EtcdModel, type EtcdModelInput } from './etcd-model.js';
-import { isSerializableRead, possibleFrom, responseOf, revisionOf } from './etcd-operation.js';
-import { type EtcdState, WITH_REVISIONS } from './etcd-state.js';
-import { describeRecord } from './etcd-words.js';
-import { LeaseLives } from './lease-lives.js';
-import { LookAhead } from './look-ahead.js';
-import { LostWrites } from './lost-writes.js';
-import { orderedOperations } from './ordered-operations.js';
-import { partitionByKey } from './partition.js';
-import { PersistentMap } from './persistent-map.js';
-import { type RecordedOperation, UNKNOWN } from './recorded-operation.js';
-import { DEFAULT_SEARCH_LIMIT, search } from './search.js';
-import { Sightings } from './sightings.js';
-import type { Contradiction, HistoryVerdict } from './verdict.js';
-import type { RecordedWatch } from './watch-guarantees.js';
+import { blame, blameSighting } from './blame.ts';
+import { Compactions } from './compactions.ts';
+import { findContradiction } from './contradictions.ts';
+import { EarlierStore } from './earlier-store.ts';
+import { EtcdModel, type EtcdModelInput } from './etcd-model.ts';
+import { isSerializableRead, possibleFrom, responseOf, revisionOf } from './etcd-operation.ts';
+import { type EtcdState, WITH_REVISIONS } from './etcd-state.ts';
+import { describeRecord } from './etcd-words.ts';
+import { LeaseLives } from './lease-lives.ts';
+import { LookAhead } from './look-ahead.ts';
+import { LostWrites } from './lost-writes.ts';
+import { orderedOperations } from './ordered-operations.ts';
+import { partitionByKey } from './partition.ts';
+import { PersistentMap } from './persistent-map.ts';
+import { type RecordedOperation, UNKNOWN } from './recorded-operation.ts';
+import { DEFAULT_SEARCH_LIMIT, search } from './search.ts';
+import { Sightings } from './sightings.ts';
+import type { Contradiction, HistoryVerdict } from './verdict.ts';
+import type { RecordedWatch } from './watch-guarantees.ts';
 
 export interface HistoryOptions {
   /** The number of search states to try before giving up. */

@@ -2,19 +2,19 @@
  * The entry point for checking a history, the recorded calls of clients with their times and responses: detects the file's
  * format, and runs every check that applies to it.
  */
-import type { WatchEvent } from '../../model/api/index.js';
-import type { Violation } from '../invariants/index.js';
-import { partsOf, revisionOf } from './etcd-operation.js';
-import { HistoryError } from './history-error.js';
-import { type RegisterRecord, readJepsenLog, USE_HISTORY_TXT } from './jepsen-log.js';
-import { type OperationHistory, readJsonHistory } from './json-format.js';
-import { type HistoryOptions, judgeWithWatches } from './judge-etcd.js';
-import { judgeRegisters } from './judge-registers.js';
-import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
-import { judgedCounts, unjudgedParts } from './scope.js';
-import { judgeSessions } from './sessions.js';
-import type { HistoryTime, HistoryVerdict } from './verdict.js';
-import { eventsOf, judgeWatches, type RecordedWatch } from './watch-guarantees.js';
+import type { WatchEvent } from '../../model/api/index.ts';
+import type { Violation } from '../invariants/index.ts';
+import { partsOf, revisionOf } from './etcd-operation.ts';
+import { HistoryError } from './history-error.ts';
+import { type RegisterRecord, readJepsenLog, USE_HISTORY_TXT } from './jepsen-log.ts';
+import { type OperationHistory, readJsonHistory } from './json-format.ts';
+import { type HistoryOptions, judgeWithWatches } from './judge-etcd.ts';
+import { judgeRegisters } from './judge-registers.ts';
+import { certaintyOf, type RecordedOperation } from './recorded-operation.ts';
+import { judgedCounts, unjudgedParts } from './scope.ts';
+import { judgeSessions } from './sessions.ts';
+import type { HistoryTime, HistoryVerdict } from './verdict.ts';
+import { eventsOf, judgeWatches, type RecordedWatch } from './watch-guarantees.ts';
 
 /** The content of a history file. */
 export type History =

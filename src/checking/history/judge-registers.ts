@@ -1,9 +1,9 @@
-import type { RegisterRecord } from './jepsen-log.js';
-import { addTo } from './lists.js';
-import { describeRegisterInput, type RegisterOperation, registerModel } from './register-model.js';
-import { DEFAULT_SEARCH_LIMIT, search } from './search.js';
-import { type Judge, shrink } from './shrink.js';
-import type { Contradiction, HistoryVerdict } from './verdict.js';
+import type { RegisterRecord } from './jepsen-log.ts';
+import { addTo } from './lists.ts';
+import { describeRegisterInput, type RegisterOperation, registerModel } from './register-model.ts';
+import { DEFAULT_SEARCH_LIMIT, search } from './search.ts';
+import { type Judge, shrink } from './shrink.ts';
+import type { Contradiction, HistoryVerdict } from './verdict.ts';
 
 const judge: Judge<RegisterOperation> = {
   model: () => registerModel,

@@ -10,12 +10,12 @@
  * - the promise of a grant whose id was used before, since the revocation of the earlier lease may arrive twice.
  * The promise of the first grant is never excused.
  */
-import { isMutation } from '../../model/api/index.js';
-import { milliseconds } from '../invariants/index.js';
-import { type OrderedRequest, partsOf, possibleFrom, responseOf, type TimedEtcdOperation } from './etcd-operation.js';
-import { describeRecord } from './etcd-words.js';
-import type { RecordedOperation } from './recorded-operation.js';
-import type { Contradiction } from './verdict.js';
+import { isMutation } from '../../model/api/index.ts';
+import { milliseconds } from '../invariants/index.ts';
+import { type OrderedRequest, partsOf, possibleFrom, responseOf, type TimedEtcdOperation } from './etcd-operation.ts';
+import { describeRecord } from './etcd-words.ts';
+import type { RecordedOperation } from './recorded-operation.ts';
+import type { Contradiction } from './verdict.ts';
 
 export const LEASE_LIVES = 'Lease Lives Its Time';
 

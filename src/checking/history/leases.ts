@@ -2,7 +2,7 @@
  * Detects leases that expired early, from the recorded calls of clients: a linearizable range misses a leased key although the
  * lease's TTL cannot have passed yet.
  */
-import { milliseconds, type Violation } from '../invariants/index.js';
+import { milliseconds, type Violation } from '../invariants/index.ts';
 import {
   coversKey,
   isKeyRequest,
@@ -10,8 +10,8 @@ import {
   type KeyRange,
   type KeyResponse,
   partsOf,
-} from './etcd-operation.js';
-import { certaintyOf, precedes, type RecordedOperation } from './recorded-operation.js';
+} from './etcd-operation.ts';
+import { certaintyOf, precedes, type RecordedOperation } from './recorded-operation.ts';
 
 interface LeaseJudgeOptions {
   /** The tolerated error of clocks, as a share of the TTL. */

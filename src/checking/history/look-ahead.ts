@@ -5,14 +5,14 @@
  * Example: a read at revision 30 shows `a` with creation revision 5, mod revision 20 and version 4. So nothing deleted `a` from revision
  * 5 to 30, nothing wrote it from 21 to 30, and exactly three puts wrote it from 6 to 20.
  */
-import { groupBy } from '../../engine/index.js';
-import { makesRevision, partsOf } from './etcd-operation.js';
-import type { EtcdState } from './etcd-state.js';
-import { describeKeys } from './etcd-words.js';
-import { addTo, countWhile } from './lists.js';
-import type { LostWritesInput } from './lost-writes.js';
-import { UNKNOWN } from './recorded-operation.js';
-import type { Objection, ShownKey } from './sightings.js';
+import { groupBy } from '../../engine/index.ts';
+import { makesRevision, partsOf } from './etcd-operation.ts';
+import type { EtcdState } from './etcd-state.ts';
+import { describeKeys } from './etcd-words.ts';
+import { addTo, countWhile } from './lists.ts';
+import type { LostWritesInput } from './lost-writes.ts';
+import { UNKNOWN } from './recorded-operation.ts';
+import type { Objection, ShownKey } from './sightings.ts';
 
 /** If responses show more keys than this, only the keys that a write changes are checked after it. */
 const FEW_KEYS = 32;

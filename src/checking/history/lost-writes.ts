@@ -6,7 +6,7 @@
  * Example: acknowledged writes made revisions 2 and 4, and a read shows `a = "x"` with mod revision 3. If only one unanswered put
  * wrote that value, the put is *pinned* to revision 3.
  */
-import type { Compare, Request, TxnOperation, Value } from '../../model/api/index.js';
+import type { Compare, Request, TxnOperation, Value } from '../../model/api/index.ts';
 import {
   coversKey,
   type EtcdOperation,
@@ -16,11 +16,11 @@ import {
   partsOf,
   type TimedEtcdOperation,
   type UnansweredOperation,
-} from './etcd-operation.js';
-import { compareValues } from './etcd-state.js';
-import { addTo } from './lists.js';
-import { type RecordedOperation, UNKNOWN_VALUE } from './recorded-operation.js';
-import type { ShownKey } from './sightings.js';
+} from './etcd-operation.ts';
+import { compareValues } from './etcd-state.ts';
+import { addTo } from './lists.ts';
+import { type RecordedOperation, UNKNOWN_VALUE } from './recorded-operation.ts';
+import type { ShownKey } from './sightings.ts';
 
 export interface LostWritesInput {
   readonly records: readonly RecordedOperation[];

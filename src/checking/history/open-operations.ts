@@ -1,4 +1,4 @@
-import type { TimedOperation } from './sequential-model.js';
+import type { TimedOperation } from './sequential-model.ts';
 
 /** The invocation or the return of an operation. */
 interface Edge {

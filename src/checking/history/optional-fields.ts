@@ -5,8 +5,8 @@
  * A list that is left out is empty. What is left out of a key is unknown, and is not judged.
  */
 
-import { isObject } from '../../engine/shape.js';
-import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
+import { isObject } from '../../engine/shape.ts';
+import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
 
 type Json = Record<string, unknown>;
 

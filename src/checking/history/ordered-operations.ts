@@ -5,7 +5,7 @@
  * Left out are requests that were turned away before the proposal, reads without a response, and whatever a member answers from its own
  * state. sightings.ts checks those local responses.
  */
-import { ETCD_ERRORS, isMutation, type Request } from '../../model/api/index.js';
+import { ETCD_ERRORS, isMutation, type Request } from '../../model/api/index.ts';
 import {
   changesNothing,
   isKeyRequest,
@@ -14,9 +14,9 @@ import {
   possibleFrom,
   responseOf,
   type TimedEtcdOperation,
-} from './etcd-operation.js';
-import type { RevisionMode } from './etcd-state.js';
-import { certaintyOf, type RecordedOperation, STATE_ERRORS } from './recorded-operation.js';
+} from './etcd-operation.ts';
+import type { RevisionMode } from './etcd-state.ts';
+import { certaintyOf, type RecordedOperation, STATE_ERRORS } from './recorded-operation.ts';
 
 const LEASE_ERRORS: readonly string[] = [ETCD_ERRORS.leaseNotFound.text, ETCD_ERRORS.leaseExists.text];
 

@@ -1,5 +1,5 @@
-import { coversKey, type EtcdOperation, type KeyRange, partsOf, type TimedEtcdOperation } from './etcd-operation.js';
-import { addTo } from './lists.js';
+import { coversKey, type EtcdOperation, type KeyRange, partsOf, type TimedEtcdOperation } from './etcd-operation.ts';
+import { addTo } from './lists.ts';
 
 /**
  * Splits operations into groups that have no key in common, so that each can be judged on its own.

@@ -1,7 +1,7 @@
 /*
  * One call in a recorded history, and what its outcome says about whether the call took effect.
  */
-import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome, type Request, type Value } from '../../model/api/index.js';
+import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome, type Request, type Value } from '../../model/api/index.ts';
 
 /** One operation as its client saw it. Without a response, `returnedUs` and `outcome` are left out. */
 export interface RecordedOperation {

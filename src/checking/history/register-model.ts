@@ -1,4 +1,4 @@
-import type { SequentialModel } from './sequential-model.js';
+import type { SequentialModel } from './sequential-model.ts';
 
 /** An operation on a register. Values are written as in the history; a read carries its response in `value`. */
 export type RegisterOperation =

@@ -2,7 +2,7 @@
  * The schema of an etcd request, built from the validators of engine/shape.ts. `count` is a non-negative integer, `words` an enum,
  * `fitting` a custom condition, and `oneOf` a union selected by `kind`. A field whose name ends in `?` is optional.
  */
-import { count, type Fields, fitting, flag, list, object, oneOf, text, words } from '../../engine/shape.js';
+import { count, type Fields, fitting, flag, list, object, oneOf, text, words } from '../../engine/shape.ts';
 
 /** An object that rejects unknown fields, so that a misspelt option of a request is not ignored. */
 const closed = <const Of extends Fields>(fields: Of) => object(fields, true);

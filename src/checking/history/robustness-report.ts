@@ -6,7 +6,7 @@
  * long value as its hash. Source: etcd 3.7, tests/robustness/model and tests/robustness/report.
  */
 
-import { count, flag, list, number, object, type Shape, type Shaped, text, words } from '../../engine/shape.js';
+import { count, flag, list, number, object, type Shape, type Shaped, text, words } from '../../engine/shape.ts';
 import {
   type Compare,
   type ErrorResponse,
@@ -21,12 +21,12 @@ import {
   type TxnOperation,
   type TxnOperationResponse,
   type Value,
-} from '../../model/api/index.js';
-import { HistoryError, type HistoryProblem } from './history-error.js';
-import { type OperationHistory, syntaxProblem } from './json-format.js';
-import { LeaseIds } from './lease-ids.js';
-import { type RecordedOperation, STATE_ERRORS, UNKNOWN } from './recorded-operation.js';
-import type { RecordedEvent, RecordedWatch, WatchObservation } from './watch-guarantees.js';
+} from '../../model/api/index.ts';
+import { HistoryError, type HistoryProblem } from './history-error.ts';
+import { type OperationHistory, syntaxProblem } from './json-format.ts';
+import { LeaseIds } from './lease-ids.ts';
+import { type RecordedOperation, STATE_ERRORS, UNKNOWN } from './recorded-operation.ts';
+import type { RecordedEvent, RecordedWatch, WatchObservation } from './watch-guarantees.ts';
 
 export interface ReportFile {
   readonly path: string;

@@ -1,10 +1,10 @@
 /*
  * Lists what the check of a recorded etcd history covered and what it could not, so that a pass claims no more than was checked.
  */
-import { isKeyRequest, isSerializableRead, partsOf, responseOf, revisionOf, shownKeys } from './etcd-operation.js';
-import type { OperationHistory } from './json-format.js';
-import { certaintyOf, type RecordedOperation, STATE_ERRORS, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
-import { eventsOf } from './watch-guarantees.js';
+import { isKeyRequest, isSerializableRead, partsOf, responseOf, revisionOf, shownKeys } from './etcd-operation.ts';
+import type { OperationHistory } from './json-format.ts';
+import { certaintyOf, type RecordedOperation, STATE_ERRORS, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.ts';
+import { eventsOf } from './watch-guarantees.ts';
 
 /** How many responses of each kind are judged. Kinds that do not occur are left out. */
 export function judgedCounts({ operations, watches }: OperationHistory): Record<string, number> {

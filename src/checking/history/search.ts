@@ -4,8 +4,8 @@
  *
  * Operations without a response stay open for ever. Those with equal input form a *class*, and are only counted.
  */
-import { OpenOperations } from './open-operations.js';
-import type { SequentialModel, TimedOperation } from './sequential-model.js';
+import { OpenOperations } from './open-operations.ts';
+import type { SequentialModel, TimedOperation } from './sequential-model.ts';
 
 /** Operations are given by their position in the list that is searched; `steps` counts the configurations tried. */
 export type SearchResult =

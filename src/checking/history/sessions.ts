@@ -1,9 +1,9 @@
-import type { Violation } from '../invariants/index.js';
-import { countOccasions, type Occasions } from '../occasions.js';
-import { isSerializableRead } from './etcd-operation.js';
-import { describeRequest } from './etcd-words.js';
-import { addTo } from './lists.js';
-import { precedes, type RecordedOperation } from './recorded-operation.js';
+import type { Violation } from '../invariants/index.ts';
+import { countOccasions, type Occasions } from '../occasions.ts';
+import { isSerializableRead } from './etcd-operation.ts';
+import { describeRequest } from './etcd-words.ts';
+import { addTo } from './lists.ts';
+import { precedes, type RecordedOperation } from './recorded-operation.ts';
 
 /** A restart of a member, which may have gone back to an older state. */
 export interface MemberRestart {

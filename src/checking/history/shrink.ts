@@ -1,5 +1,5 @@
-import { search } from './search.js';
-import type { SequentialModel, TimedOperation } from './sequential-model.js';
+import { search } from './search.ts';
+import type { SequentialModel, TimedOperation } from './sequential-model.ts';
 
 /** What shrinking needs to know about a type of operation. */
 export interface Judge<Op> {

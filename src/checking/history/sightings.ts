@@ -9,9 +9,9 @@
  * A *witness* is the response or watch notification that contains a sighting. It is cited if the check fails. *Hidden* keys
  * were in the store before the history began. A state's `events` are the changes of the write that made it; the first state has none.
  */
-import { groupBy } from '../../engine/index.js';
-import { ETCD_ERRORS, isMutation, type KeyValue } from '../../model/api/index.js';
-import { type Compactions, compactionsAgainst } from './compactions.js';
+import { groupBy } from '../../engine/index.ts';
+import { ETCD_ERRORS, isMutation, type KeyValue } from '../../model/api/index.ts';
+import { type Compactions, compactionsAgainst } from './compactions.ts';
 import {
   coversKey,
   isKeyRequest,
@@ -21,19 +21,19 @@ import {
   shownKeys,
   type TimedEtcdOperation,
   type Witness,
-} from './etcd-operation.js';
-import type { EtcdState, RevisionMode } from './etcd-state.js';
-import { describeKeys, describeRange, describeRecord } from './etcd-words.js';
-import { executeAnswered, keyMismatch } from './execute.js';
-import { addTo, countWhile } from './lists.js';
-import { type RecordedOperation, UNKNOWN } from './recorded-operation.js';
+} from './etcd-operation.ts';
+import type { EtcdState, RevisionMode } from './etcd-state.ts';
+import { describeKeys, describeRange, describeRecord } from './etcd-words.ts';
+import { executeAnswered, keyMismatch } from './execute.ts';
+import { addTo, countWhile } from './lists.ts';
+import { type RecordedOperation, UNKNOWN } from './recorded-operation.ts';
 import {
   describeEvent,
   nextRevisionOf,
   type RecordedEvent,
   type RecordedWatch,
   type WatchObservation,
-} from './watch-guarantees.js';
+} from './watch-guarantees.ts';
 
 const SERIALIZABLE_READS = 'Serializable Reads';
 

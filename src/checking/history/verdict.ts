@@ -1,8 +1,8 @@
 /*
  * The result of a linearizability check of a history, and the text that explains a violation.
  */
-import { COLUMNS } from '../../words/lines.js';
-import { milliseconds } from '../invariants/index.js';
+import { COLUMNS } from '../../words/lines.ts';
+import { milliseconds } from '../invariants/index.ts';
 
 /** One operation of an explanation, in words. Times are in the unit of the history. */
 export interface ExplainedOperation {

@@ -2,11 +2,11 @@
  * What a client recorded of a watch, and the check of these records against etcd's watch guarantees. The check needs no model of
  * the store: it compares each watch with the events known from the caller and from all watches.
  */
-import type { WatchEvent } from '../../model/api/index.js';
-import type { Violation } from '../invariants/index.js';
-import { coversKey } from './etcd-operation.js';
-import { countWhile } from './lists.js';
-import { UNKNOWN_VALUE } from './recorded-operation.js';
+import type { WatchEvent } from '../../model/api/index.ts';
+import type { Violation } from '../invariants/index.ts';
+import { coversKey } from './etcd-operation.ts';
+import { countWhile } from './lists.ts';
+import { UNKNOWN_VALUE } from './recorded-operation.ts';
 
 /** An event as a history has it. Some histories lack the version, and only say whether the event created its key. */
 export type RecordedEvent = WatchEvent & { readonly isCreate?: boolean };

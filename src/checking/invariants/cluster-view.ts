@@ -4,10 +4,10 @@
  * Logs are compared by hash. A *digest* stands for the content of one entry, and a *running hash* for a whole log prefix: hash(i)
  * = logHash(hash(i - 1), term(i), digest(i)).
  */
-import type { MemberEvent, MessageEvent, VoterSet } from '../../model/etcd/index.js';
-import { describeConfChange } from '../../model/raft/confchange/conf-change.js';
-import type { Entry } from '../../model/raft/types.js';
-import { haveSameVoters } from './quorum.js';
+import type { MemberEvent, MessageEvent, VoterSet } from '../../model/etcd/index.ts';
+import { describeConfChange } from '../../model/raft/confchange/conf-change.ts';
+import type { Entry } from '../../model/raft/types.ts';
+import { haveSameVoters } from './quorum.ts';
 
 /** What is known of one member. While the member is down, `term`, `commitIndex` and `appliedIndex` keep their last values. */
 class MemberView {

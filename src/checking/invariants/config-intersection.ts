@@ -1,5 +1,5 @@
-import type { CountingCheck, Invariant } from './invariant.js';
-import { describeVoters, disjointQuorum, haveSameVoters } from './quorum.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
+import { describeVoters, disjointQuorum, haveSameVoters } from './quorum.ts';
 
 /** Source: Raft paper §6; Ongaro's thesis §4.1 and §4.3. */
 export const configIntersection: Invariant = {

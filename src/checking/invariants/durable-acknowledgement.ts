@@ -1,5 +1,5 @@
-import type { CountingCheck, Invariant } from './invariant.js';
-import { describeVoters, isQuorum } from './quorum.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
+import { describeVoters, isQuorum } from './quorum.ts';
 
 /**
  * Source: Raft paper §5.3; etcd's KV guarantees, "durability".

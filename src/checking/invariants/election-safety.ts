@@ -1,4 +1,4 @@
-import { type CountingCheck, type Invariant, milliseconds } from './invariant.js';
+import { type CountingCheck, type Invariant, milliseconds } from './invariant.ts';
 
 /** Source: Raft paper §5.2, figure 3. */
 export const electionSafety: Invariant = {

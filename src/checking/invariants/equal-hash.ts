@@ -1,4 +1,4 @@
-import type { CountingCheck, Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
 
 /** Source: etcd's HashKV and its corruption check. */
 export const equalHash: Invariant = {

@@ -1,20 +1,20 @@
-import { configIntersection } from './config-intersection.js';
-import { durableAcknowledgement } from './durable-acknowledgement.js';
-import { electionQuorum } from './election-quorum.js';
-import { electionSafety } from './election-safety.js';
-import { equalHash } from './equal-hash.js';
-import type { Invariant } from './invariant.js';
-import { leaderAppendOnly } from './leader-append-only.js';
-import { leaderCompleteness } from './leader-completeness.js';
-import { leaseCheckpoints } from './lease-checkpoints.js';
-import { logMatching } from './log-matching.js';
-import { monotoneCommit } from './monotone-commit.js';
-import { monotoneTerm } from './monotone-term.js';
-import { oneVotePerTerm } from './one-vote-per-term.js';
-import { stateMachineSafety } from './state-machine-safety.js';
+import { configIntersection } from './config-intersection.ts';
+import { durableAcknowledgement } from './durable-acknowledgement.ts';
+import { electionQuorum } from './election-quorum.ts';
+import { electionSafety } from './election-safety.ts';
+import { equalHash } from './equal-hash.ts';
+import type { Invariant } from './invariant.ts';
+import { leaderAppendOnly } from './leader-append-only.ts';
+import { leaderCompleteness } from './leader-completeness.ts';
+import { leaseCheckpoints } from './lease-checkpoints.ts';
+import { logMatching } from './log-matching.ts';
+import { monotoneCommit } from './monotone-commit.ts';
+import { monotoneTerm } from './monotone-term.ts';
+import { oneVotePerTerm } from './one-vote-per-term.ts';
+import { stateMachineSafety } from './state-machine-safety.ts';
 
-export { type CheckLevel, type Invariant, milliseconds } from './invariant.js';
-export { panicOf, SafetyMonitor, type Violation, ViolationError, violationText } from './safety-monitor.js';
+export { type CheckLevel, type Invariant, milliseconds } from './invariant.ts';
+export { panicOf, SafetyMonitor, type Violation, ViolationError, violationText } from './safety-monitor.ts';
 
 /** If one event violates several of them, the first one is reported. */
 export const invariants: readonly Invariant[] = [

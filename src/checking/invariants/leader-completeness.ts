@@ -1,4 +1,4 @@
-import type { CountingCheck, Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
 
 /** Source: Raft paper §5.4, figure 3. Checking the last committed entry is enough: Log Matching covers the earlier ones. */
 export const leaderCompleteness: Invariant = {

@@ -1,4 +1,4 @@
-import type { CountingCheck, Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
 
 /** Source: Raft paper §5.3, figure 2: commitIndex and lastApplied increase monotonically; applied <= committed. */
 export const monotoneCommit: Invariant = {

@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { Invariant } from './invariant.ts';
 
 /** Source: Raft paper §5.1. After a restart, only the term on disk counts. */
 export const monotoneTerm: Invariant = {

@@ -1,4 +1,4 @@
-import type { CountingCheck, Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
 
 /** Source: Raft paper §5.2; figure 2, persistent state `votedFor`. */
 export const oneVotePerTerm: Invariant = {

@@ -1,4 +1,4 @@
-import type { VoterSet } from '../../model/etcd/index.js';
+import type { VoterSet } from '../../model/etcd/index.ts';
 
 /** Whether the members that `isInSet` accepts are a quorum: a majority of the voters, and also of any outgoing voters. Raft paper §6. */
 export function isQuorum({ voters, votersOutgoing }: VoterSet, isInSet: (member: string) => boolean): boolean {

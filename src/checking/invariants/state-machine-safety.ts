@@ -1,4 +1,4 @@
-import type { CountingCheck, Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.ts';
 
 /** Source: Raft paper §5.4.3, figure 3. */
 export const stateMachineSafety: Invariant = {

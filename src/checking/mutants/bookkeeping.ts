@@ -2,8 +2,8 @@
  * Mutants: bugs that can be switched on, to test that `etcdsim check` finds them. `source` cites the rule that a mutant breaks,
  * `property` is the expected violation, and `withRules` replaces rules of the simulated Raft library.
  */
-import { Inflights } from '../../model/raft/tracker/inflights.js';
-import { type Mutant, withRules } from './mutant.js';
+import { Inflights } from '../../model/raft/tracker/inflights.ts';
+import { type Mutant, withRules } from './mutant.ts';
 
 class LeakyInflights extends Inflights {
   override reset(): void {

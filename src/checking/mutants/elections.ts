@@ -3,11 +3,11 @@
  * and `property` is the expected violation. `withRules` replaces rules of the Raft library, `withDecisions` hooks of the etcd
  * server (`step` hands a message to `raw`, the RawNode), and `withVariant` hooks of the public plug-in interface.
  */
-import { jointIds } from '../../model/raft/quorum/joint.js';
-import { majorityVote } from '../../model/raft/quorum/majority.js';
-import { etcdRules } from '../../model/raft/rules.js';
-import { type MemberId, NONE } from '../../model/raft/types.js';
-import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
+import { jointIds } from '../../model/raft/quorum/joint.ts';
+import { majorityVote } from '../../model/raft/quorum/majority.ts';
+import { etcdRules } from '../../model/raft/rules.ts';
+import { type MemberId, NONE } from '../../model/raft/types.ts';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.ts';
 
 /** Seeded bugs in votes, terms and timeouts. */
 export const electionMutants: readonly Mutant[] = [

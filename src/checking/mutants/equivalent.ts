@@ -2,9 +2,9 @@
  * Equivalent mutants: harmless changes to the simulated Raft library or etcd server, to test that `etcdsim check` raises no false
  * alarm. `source` cites the rule that is changed, `property` says why nothing is violated, and `overrides` makes the change.
  */
-import { etcdRules } from '../../model/raft/rules.js';
-import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
-import { CHECKPOINT_US } from './service.js';
+import { etcdRules } from '../../model/raft/rules.ts';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.ts';
+import { CHECKPOINT_US } from './service.ts';
 
 const changes: readonly Mutant[] = [
   {

@@ -1,13 +1,13 @@
-import { bookkeepingMutants } from './bookkeeping.js';
-import { electionMutants } from './elections.js';
-import { equivalentMutants } from './equivalent.js';
-import { membershipMutants } from './membership.js';
-import type { Mutant } from './mutant.js';
-import { replicationMutants } from './replication.js';
-import { serverMutants } from './server.js';
-import { serviceMutants } from './service.js';
+import { bookkeepingMutants } from './bookkeeping.ts';
+import { electionMutants } from './elections.ts';
+import { equivalentMutants } from './equivalent.ts';
+import { membershipMutants } from './membership.ts';
+import type { Mutant } from './mutant.ts';
+import { replicationMutants } from './replication.ts';
+import { serverMutants } from './server.ts';
+import { serviceMutants } from './service.ts';
 
-export type { ClientMutation, Mutant } from './mutant.js';
+export type { ClientMutation, Mutant } from './mutant.ts';
 
 /** All seeded bugs, followed by changes that are not bugs. To add one, add an entry to one of these lists. */
 export const mutants: readonly Mutant[] = [

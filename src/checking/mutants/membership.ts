@@ -3,10 +3,10 @@
  * and `property` is the expected violation. `withRules` replaces rules of the Raft library, and `withDecisions` hooks of the etcd
  * server (`step` hands a message to `raw`, the RawNode).
  */
-import { majorityIndex } from '../../model/raft/quorum/majority.js';
-import { etcdRules } from '../../model/raft/rules.js';
-import { type MemberId, NONE } from '../../model/raft/types.js';
-import { type Mutant, withDecisions, withRules } from './mutant.js';
+import { majorityIndex } from '../../model/raft/quorum/majority.ts';
+import { etcdRules } from '../../model/raft/rules.ts';
+import { type MemberId, NONE } from '../../model/raft/types.ts';
+import { type Mutant, withDecisions, withRules } from './mutant.ts';
 
 /** Seeded bugs in configuration changes and leadership transfers. */
 export const membershipMutants: readonly Mutant[] = [

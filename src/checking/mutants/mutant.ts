@@ -2,12 +2,12 @@
  * A *mutant* is a bug that can be switched on, to test that `etcdsim check` finds it. Most mutants override hooks of the
  * simulated members: *rules* are the hooks of the Raft library, and *decisions* those of the etcd server around it.
  */
-import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.js';
-import type { PatchingOverrides } from '../../model/etcd/member.js';
-import type { MemberProcess } from '../../model/etcd/member-process.js';
-import type { VariantDecisions } from '../../model/etcd/variant.js';
-import { overridesOf } from '../../model/etcd/variant-overrides.js';
-import { etcdRules, type RaftRules } from '../../model/raft/rules.js';
+import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.ts';
+import type { PatchingOverrides } from '../../model/etcd/member.ts';
+import type { MemberProcess } from '../../model/etcd/member-process.ts';
+import type { VariantDecisions } from '../../model/etcd/variant.ts';
+import { overridesOf } from '../../model/etcd/variant-overrides.ts';
+import { etcdRules, type RaftRules } from '../../model/raft/rules.ts';
 
 /** Replaces a client's choice of a member. */
 export interface ClientMutation {

@@ -3,12 +3,12 @@
  * and `property` is the expected violation. `withRules` replaces rules of the Raft library, `withDecisions` hooks of the etcd
  * server (`step` hands a message to `raw`, the RawNode), and `withVariant` hooks of the public plug-in interface.
  */
-import type { MemberState } from '../../model/raft/member-state.js';
-import type { MemoryStorage } from '../../model/raft/memory-storage.js';
-import { majorityIndex } from '../../model/raft/quorum/majority.js';
-import { normalEntry } from '../../model/raft/replication.js';
-import type { Entry, MemberId, Snapshot } from '../../model/raft/types.js';
-import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
+import type { MemberState } from '../../model/raft/member-state.ts';
+import type { MemoryStorage } from '../../model/raft/memory-storage.ts';
+import { majorityIndex } from '../../model/raft/quorum/majority.ts';
+import { normalEntry } from '../../model/raft/replication.ts';
+import type { Entry, MemberId, Snapshot } from '../../model/raft/types.ts';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.ts';
 
 /** By disk: the entries beyond the end of its log that an overwrite has discarded. A real WAL still has their records. */
 const discardedEntries = new WeakMap<MemoryStorage, readonly Entry[]>();

@@ -5,9 +5,9 @@
  * `withMethod('store', 'range', (original, process) => replacement)` patches `process.parts.store.range` in every simulated etcd
  * process. `withDecisions` replaces hooks that the server provides.
  */
-import type { Outcome, TxnRequest } from '../../model/api/index.js';
-import type { PatchingOverrides } from '../../model/etcd/member.js';
-import { type Mutant, withDecisions, withMethod } from './mutant.js';
+import type { Outcome, TxnRequest } from '../../model/api/index.ts';
+import type { PatchingOverrides } from '../../model/etcd/member.ts';
+import { type Mutant, withDecisions, withMethod } from './mutant.ts';
 
 /** Every member counts a lease's time from its grant, and a new leader does not restart it. */
 const leaseClocksNeverRestarted: PatchingOverrides = () => ({

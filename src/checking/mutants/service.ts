@@ -3,11 +3,11 @@
  * and `property` is the expected violation. `withRules` replaces rules of the Raft library, `withDecisions` hooks of the etcd
  * server, `withVariant` hooks of the public plug-in interface, and `client` a client's choice of endpoint.
  */
-import type { WatchResponse } from '../../model/api/index.js';
-import { etcdDecisions, type MemberOverrides } from '../../model/etcd/index.js';
-import { ReadOnly } from '../../model/raft/read-only.js';
-import { etcdRules } from '../../model/raft/rules.js';
-import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
+import type { WatchResponse } from '../../model/api/index.ts';
+import { etcdDecisions, type MemberOverrides } from '../../model/etcd/index.ts';
+import { ReadOnly } from '../../model/raft/read-only.ts';
+import { etcdRules } from '../../model/raft/rules.ts';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.ts';
 
 /** The interval between lease checkpoints: well below the longest TTL in a check. */
 export const CHECKPOINT_US = 1_100_000;

@@ -5,12 +5,12 @@ import {
   NO_VALUE,
   type TxnOperation,
   type WatchEvent,
-} from '../../model/api/index.js';
-import type { Command, Proposal } from '../../model/etcd/proposals.js';
-import type { Entry } from '../../model/raft/types.js';
-import { branchTaken, type EtcdState, WITH_REVISIONS } from '../history/etcd-state.js';
-import { executeUnanswered } from '../history/execute.js';
-import { PersistentMap } from '../history/persistent-map.js';
+} from '../../model/api/index.ts';
+import type { Command, Proposal } from '../../model/etcd/proposals.ts';
+import type { Entry } from '../../model/raft/types.ts';
+import { branchTaken, type EtcdState, WITH_REVISIONS } from '../history/etcd-state.ts';
+import { executeUnanswered } from '../history/execute.ts';
+import { PersistentMap } from '../history/persistent-map.ts';
 
 /** The state that etcd must have after a prefix of the log. Immutable. */
 export interface ReplayedState {

@@ -2,13 +2,13 @@
  * Checks what clients recorded of their watches in a simulated run against the events of the committed log. `occasions` counts
  * how often each guarantee could have failed, so that an untested one is not reported as passed.
  */
-import type { KeyValue, WatchEvent } from '../../model/api/index.js';
-import { coversKey } from '../history/etcd-operation.js';
-import { describeKeys } from '../history/etcd-words.js';
-import { describeEvent, judgeWatches, nextRevisionOf, type RecordedWatch } from '../history/watch-guarantees.js';
-import type { Violation } from '../invariants/index.js';
-import { countOccasions, type Occasions } from '../occasions.js';
-import type { ReplayedLog } from './replayed-log.js';
+import type { KeyValue, WatchEvent } from '../../model/api/index.ts';
+import { coversKey } from '../history/etcd-operation.ts';
+import { describeKeys } from '../history/etcd-words.ts';
+import { describeEvent, judgeWatches, nextRevisionOf, type RecordedWatch } from '../history/watch-guarantees.ts';
+import type { Violation } from '../invariants/index.ts';
+import { countOccasions, type Occasions } from '../occasions.ts';
+import type { ReplayedLog } from './replayed-log.ts';
 
 /**
  * Judges watches against all events that ever happened. Besides the guarantees of `judgeWatches`: each event is one of the log, with the

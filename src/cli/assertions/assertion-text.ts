@@ -5,21 +5,21 @@
  * *verdict* is the text that says what happened in a run, and why. A *finding* is the reason why one run fails an assertion.
  */
 
-import { type Assertion, type MeasuredValues, withoutSuffix } from '../../analysis/judging/assertions.js';
-import type { FailedRun } from '../../analysis/judging/judgement.js';
-import { TOO_THIN } from '../../analysis/judging/judgement.js';
-import { acceptanceText, withNote } from '../../analysis/judging/lost-work.js';
-import type { CellsJudgement } from '../../analysis/judging/tolerance.js';
-import type { SimulationJob } from '../../host/jobs/simulate.js';
-import type { JunitSuite } from '../../report/junit.js';
-import { NEVER_CATCHES_UP } from '../../run/measuring/bounds.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import { eitherOf } from '../../words/list.js';
-import { readableUnit } from '../../words/number.js';
-import { repetitionText } from './failed-run.js';
-import { type SkippedCheck, skippedText } from './open-checks.js';
-import type { Repetition } from './repeat-command.js';
-import { passedRunsText, toleranceHint, tooFewRunsNote } from './tolerance-text.js';
+import { type Assertion, type MeasuredValues, withoutSuffix } from '../../analysis/judging/assertions.ts';
+import type { FailedRun } from '../../analysis/judging/judgement.ts';
+import { TOO_THIN } from '../../analysis/judging/judgement.ts';
+import { acceptanceText, withNote } from '../../analysis/judging/lost-work.ts';
+import type { CellsJudgement } from '../../analysis/judging/tolerance.ts';
+import type { SimulationJob } from '../../host/jobs/simulate.ts';
+import type { JunitSuite } from '../../report/junit.ts';
+import { NEVER_CATCHES_UP } from '../../run/measuring/bounds.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import { eitherOf } from '../../words/list.ts';
+import { readableUnit } from '../../words/number.ts';
+import { repetitionText } from './failed-run.ts';
+import { type SkippedCheck, skippedText } from './open-checks.ts';
+import type { Repetition } from './repeat-command.ts';
+import { passedRunsText, toleranceHint, tooFewRunsNote } from './tolerance-text.ts';
 
 export interface NamedRun extends MeasuredValues {
   /** Such as `client.balancer=pick-leader, replication 2` */

@@ -15,7 +15,7 @@
  * repeats that run, and exit code 1.
  */
 
-import { drills } from '../../analysis/drills/drills.js';
+import { drills } from '../../analysis/drills/drills.ts';
 import {
   type Assertion,
   appliesTo,
@@ -23,26 +23,26 @@ import {
   drillNameOf,
   readAssertion,
   withoutSuffix,
-} from '../../analysis/judging/assertions.js';
-import { type WrittenAssertion, writtenAssertions } from '../../analysis/judging/cell-assertions.js';
-import { type FailedRun, missesUnanswered, withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
-import { lostWorkNote, withFailureBounds } from '../../analysis/judging/lost-work.js';
-import { warningsOfRuns, withoutDistantQuota } from '../../analysis/judging/projections.js';
-import { judgeCells, toleratedFailures } from '../../analysis/judging/tolerance.js';
-import type { SweepPlan } from '../../analysis/sweep/plan.js';
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import type { Verdict } from '../../explain/verdict/answer.js';
-import type { SimulationJob } from '../../host/jobs/simulate.js';
-import { OPERATIONS_REFUSED, OPERATIONS_UNFINISHED } from '../../run/measuring/not-injected.js';
-import { resultWarnings } from '../../run/measuring/result-warnings.js';
-import { capital, sentences } from '../../words/list.js';
-import { countedInDigits } from '../../words/number.js';
-import { EXIT, UsageError } from '../failure.js';
-import { printStderr, styleOf } from '../output/output.js';
-import { checkSingleFile, JUNIT_FILE, writeSingleFile } from '../output/single-file.js';
-import { isReplaceable } from '../output/whole-file.js';
-import type { ValidScenario } from '../scenario-file.js';
-import type { Session } from '../session.js';
+} from '../../analysis/judging/assertions.ts';
+import { type WrittenAssertion, writtenAssertions } from '../../analysis/judging/cell-assertions.ts';
+import { type FailedRun, missesUnanswered, withoutAssertedRefusals } from '../../analysis/judging/judgement.ts';
+import { lostWorkNote, withFailureBounds } from '../../analysis/judging/lost-work.ts';
+import { warningsOfRuns, withoutDistantQuota } from '../../analysis/judging/projections.ts';
+import { judgeCells, toleratedFailures } from '../../analysis/judging/tolerance.ts';
+import type { SweepPlan } from '../../analysis/sweep/plan.ts';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import type { Verdict } from '../../explain/verdict/answer.ts';
+import type { SimulationJob } from '../../host/jobs/simulate.ts';
+import { OPERATIONS_REFUSED, OPERATIONS_UNFINISHED } from '../../run/measuring/not-injected.ts';
+import { resultWarnings } from '../../run/measuring/result-warnings.ts';
+import { capital, sentences } from '../../words/list.ts';
+import { countedInDigits } from '../../words/number.ts';
+import { EXIT, UsageError } from '../failure.ts';
+import { printStderr, styleOf } from '../output/output.ts';
+import { checkSingleFile, JUNIT_FILE, writeSingleFile } from '../output/single-file.ts';
+import { isReplaceable } from '../output/whole-file.ts';
+import type { ValidScenario } from '../scenario-file.ts';
+import type { Session } from '../session.ts';
 import {
   type AssertionOutcome,
   type CheckedOutcome,
@@ -52,10 +52,10 @@ import {
   type NamedRun,
   outcomeLines,
   tallyText,
-} from './assertion-text.js';
-import { withFailuresFirst } from './failure-section.js';
-import { closeAssertion, openChecks, type SkippedCheck, skipOpenChecks, skippedText } from './open-checks.js';
-import type { Repetition } from './repeat-command.js';
+} from './assertion-text.ts';
+import { withFailuresFirst } from './failure-section.ts';
+import { closeAssertion, openChecks, type SkippedCheck, skipOpenChecks, skippedText } from './open-checks.ts';
+import type { Repetition } from './repeat-command.ts';
 
 export type { JudgedScenario };
 
@@ -303,8 +303,8 @@ async function checkAssertion(
 /** The verdict on a run, as `etcdsim run` prints it. */
 async function verdictTextOf(run: RepeatableRun, { jobs }: { readonly jobs?: number | undefined }): Promise<string> {
   const [{ runExperiments }, { verdictParagraphs }] = await Promise.all([
-    import('../verdict.js'),
-    import('../../explain/verdict/verdict.js'),
+    import('../verdict.ts'),
+    import('../../explain/verdict/verdict.ts'),
   ]);
   const verdict = run.verdict ? await run.verdict() : (await runExperiments(run.job, undefined, { jobs })).verdict;
   return verdictParagraphs(verdict).join('\n');
@@ -402,7 +402,7 @@ export async function draftJunit(scenarios: readonly JudgedScenario[], { junit }
 }
 
 async function junitOf(scenarios: readonly JudgedScenario[], unjudged: readonly SkippedCheck[]): Promise<string> {
-  const { junitXml } = await import('../../report/junit.js');
+  const { junitXml } = await import('../../report/junit.ts');
   return junitXml(scenarios.map((scenario, i) => junitSuiteOf(scenario, i === 0 ? unjudged : [])));
 }
 

@@ -3,12 +3,12 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Drill, type PreparedScenario, planDrill } from '../../analysis/drills/index.js';
-import { type CellValues, drillNameOf } from '../../analysis/judging/assertions.js';
-import type { CaseRuns, DrillRow } from '../../host/jobs/study.js';
-import { jobOf, type ScenarioSource, type ValidScenario } from '../scenario-file.js';
-import type { RepeatableRun, Scope } from './assertions.js';
-import { addRepetition, repeatRun } from './failed-run.js';
+import { type Drill, type PreparedScenario, planDrill } from '../../analysis/drills/index.ts';
+import { type CellValues, drillNameOf } from '../../analysis/judging/assertions.ts';
+import type { CaseRuns, DrillRow } from '../../host/jobs/study.ts';
+import { jobOf, type ScenarioSource, type ValidScenario } from '../scenario-file.ts';
+import type { RepeatableRun, Scope } from './assertions.ts';
+import { addRepetition, repeatRun } from './failed-run.ts';
 
 /** A scenario that runs under drills, or one cell of its sweep: one combination of the values that the sweep varies. */
 interface DrilledScenario {

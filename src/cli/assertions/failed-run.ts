@@ -2,12 +2,12 @@
  * Gives a run that has failed the command that repeats it. repeat-command.ts builds the command, and is loaded only after a failure.
  */
 
-import { failedJobOf } from '../../host/jobs/job.js';
-import type { CollectingJob } from '../../host/jobs/worker.js';
-import type { Repetition, RunToRepeat } from './repeat-command.js';
+import { failedJobOf } from '../../host/jobs/job.ts';
+import type { CollectingJob } from '../../host/jobs/worker.ts';
+import type { Repetition, RunToRepeat } from './repeat-command.ts';
 
 export async function repeatRun(run: RunToRepeat): Promise<Repetition> {
-  return (await import('./repeat-command.js')).repetitionOf(run);
+  return (await import('./repeat-command.ts')).repetitionOf(run);
 }
 
 /** The line below a failure: the command, or the reason why there is none. */

@@ -3,13 +3,13 @@
  * links that open them in the playground, and the commands that repeat them.
  */
 
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { ReportSection, SectionRow } from '../../explain/report/section.js';
-import { capital } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { type CheckedOutcome, findingText, type JudgedScenario, outcomeLines } from './assertion-text.js';
-import { repetitionText } from './failed-run.js';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import type { ReportSection, SectionRow } from '../../explain/report/section.ts';
+import { capital } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { type CheckedOutcome, findingText, type JudgedScenario, outcomeLines } from './assertion-text.ts';
+import { repetitionText } from './failed-run.ts';
 
 /** The table lists at most this many runs per assertion. */
 const MAX_LINKED = 5;

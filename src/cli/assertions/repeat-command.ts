@@ -15,17 +15,17 @@
 import { statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { CellValues } from '../../analysis/judging/assertions.js';
-import type { PlugInDescription } from '../../host/plug-ins/index.js';
-import { cleanText } from '../../report/clean-text.js';
-import { readYamlValue } from '../../scenario/document.js';
-import { type Choices, parseScenario, type Setting, settingsOfCell } from '../../scenario/index.js';
-import { parsePath, startsWith } from '../../scenario/path.js';
-import { withoutSecrets } from '../../words/address.js';
-import { shellWord } from '../../words/shell.js';
-import { UsageError } from '../failure.js';
-import { settingsOf } from '../options.js';
-import { openManifest } from '../repeating/stored-manifest.js';
+import type { CellValues } from '../../analysis/judging/assertions.ts';
+import type { PlugInDescription } from '../../host/plug-ins/index.ts';
+import { cleanText } from '../../report/clean-text.ts';
+import { readYamlValue } from '../../scenario/document.ts';
+import { type Choices, parseScenario, type Setting, settingsOfCell } from '../../scenario/index.ts';
+import { parsePath, startsWith } from '../../scenario/path.ts';
+import { withoutSecrets } from '../../words/address.ts';
+import { shellWord } from '../../words/shell.ts';
+import { UsageError } from '../failure.ts';
+import { settingsOf } from '../options.ts';
+import { openManifest } from '../repeating/stored-manifest.ts';
 import {
   type Invocation,
   isManifest,
@@ -33,8 +33,8 @@ import {
   resolveFlags,
   type ScenarioSource,
   type ValidScenario,
-} from '../scenario-file.js';
-import type { PlugInFlags } from '../scenario-plug-ins.js';
+} from '../scenario-file.ts';
+import type { PlugInFlags } from '../scenario-plug-ins.ts';
 
 /** A command to paste into a shell, or the reason why there is none. */
 export type Repetition = { readonly command: string } | { readonly missing: string };

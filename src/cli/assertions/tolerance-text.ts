@@ -4,8 +4,8 @@
  */
 
 import { greatest, max, sum } from 'd3-array';
-import type { Assertion } from '../../analysis/judging/assertions.js';
-import { type CellsJudgement, type CellTally, runsToTolerate } from '../../analysis/judging/tolerance.js';
+import type { Assertion } from '../../analysis/judging/assertions.ts';
+import { type CellsJudgement, type CellTally, runsToTolerate } from '../../analysis/judging/tolerance.ts';
 
 /** `18 of 20 runs passed, and 18 had to`. With several cells, the second part is about the worst. */
 export function passedRunsText(cells: readonly CellTally[]): string {

@@ -5,10 +5,10 @@
  * An unknown option only warns, since programs that passed one have always run.
  */
 
-import { nearest } from '../../engine/index.js';
-import { describe } from '../../host/plug-ins/arguments.js';
-import { InvalidScenario, type ScenarioError } from '../../scenario/index.js';
-import { isShippedScenario } from '../scenario-file.js';
+import { nearest } from '../../engine/index.ts';
+import { describe } from '../../host/plug-ins/arguments.ts';
+import { InvalidScenario, type ScenarioError } from '../../scenario/index.ts';
+import { isShippedScenario } from '../scenario-file.ts';
 
 const FIRST_ARGUMENTS = {
   text: {

@@ -4,10 +4,10 @@
  */
 
 import { basename } from 'node:path';
-import { assertionTextsIn } from '../../analysis/judging/cell-assertions.js';
-import { valueAt } from '../../scenario/path.js';
-import { plugInFilesInAxes } from '../../scenario/sweep/plug-in-files.js';
-import { warnOnce } from './library-arguments.js';
+import { assertionTextsIn } from '../../analysis/judging/cell-assertions.ts';
+import { valueAt } from '../../scenario/path.ts';
+import { plugInFilesInAxes } from '../../scenario/sweep/plug-in-files.ts';
+import { warnOnce } from './library-arguments.ts';
 
 /**
  * @param document the scenario's content after `set`

@@ -8,10 +8,10 @@
  */
 
 import { resolve } from 'node:path';
-import { describePlugIns } from '../../host/jobs/describe.js';
-import type { SweepOptions } from '../../host/jobs/sweep.js';
-import { namedFiles, type Setting } from '../../scenario/index.js';
-import { FILE_IN_VALUE } from '../scenario-plug-ins.js';
+import { describePlugIns } from '../../host/jobs/describe.ts';
+import type { SweepOptions } from '../../host/jobs/sweep.ts';
+import { namedFiles, type Setting } from '../../scenario/index.ts';
+import { FILE_IN_VALUE } from '../scenario-plug-ins.ts';
 
 /**
  * Replaces each listed file by the name of its plug-in. A path in the scenario starts from `folder`, and any other path from the

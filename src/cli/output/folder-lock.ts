@@ -4,8 +4,8 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { link, open, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { UsageError } from '../failure.js';
-import { printStderr } from './output.js';
+import { UsageError } from '../failure.ts';
+import { printStderr } from './output.ts';
 
 const FILE = '.etcdsim.lock';
 

@@ -1,11 +1,11 @@
 /* The two files that describe a folder of results: `manifest.json`, which is reproducible, and `machine.json`, which is not. */
 
 import { availableParallelism } from 'node:os';
-import { fingerprint } from '../../host/files/fingerprints.js';
-import { toJson } from '../../report/json.js';
-import { commit, version } from '../package-info.js';
-import type { RecordedCommand } from '../repeating/recorded-command.js';
-import { hideSecrets } from '../secrets.js';
+import { fingerprint } from '../../host/files/fingerprints.ts';
+import { toJson } from '../../report/json.ts';
+import { commit, version } from '../package-info.ts';
+import type { RecordedCommand } from '../repeating/recorded-command.ts';
+import { hideSecrets } from '../secrets.ts';
 
 /** The version of each format in which commands write results into a folder. docs/reference/files.md lists all formats. */
 const FORMAT_VERSIONS = {

@@ -2,8 +2,8 @@
 
 import { access, constants, mkdir } from 'node:fs/promises';
 import { dirname, resolve, sep } from 'node:path';
-import { UsageError } from '../failure.js';
-import { checkNotHeld, ownDescriptor, realTarget, statIfExists, withPathInError } from './whole-file.js';
+import { UsageError } from '../failure.ts';
+import { checkNotHeld, ownDescriptor, realTarget, statIfExists, withPathInError } from './whole-file.ts';
 
 /** Creates a folder and those above it. One by one, since Node's recursive `mkdir` never ends below /proc. */
 export async function makeFolder(folder: string): Promise<void> {

@@ -4,7 +4,7 @@ import { constants, fstatSync, openSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
-import { printStderr } from './output.js';
+import { printStderr } from './output.ts';
 
 /** What a file holds. Large texts come in pieces, which are made as they are written. */
 export type FileContent = string | Uint8Array | Iterable<string>;

@@ -1,9 +1,9 @@
 import { fstatSync } from 'node:fs';
 import { createColors } from 'picocolors';
-import { cleanText } from '../../report/clean-text.js';
-import type { Colors } from '../../report/table.js';
-import { withoutSecrets } from '../../words/address.js';
-import { COLUMNS, markedAsScript, wrapLongLines } from '../../words/lines.js';
+import { cleanText } from '../../report/clean-text.ts';
+import type { Colors } from '../../report/table.ts';
+import { withoutSecrets } from '../../words/address.ts';
+import { COLUMNS, markedAsScript, wrapLongLines } from '../../words/lines.ts';
 
 /** The reader of our output has closed the pipe, which is not an error. */
 export class ReaderGone extends Error {

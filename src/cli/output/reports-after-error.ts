@@ -5,13 +5,13 @@
 
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import { junitXml } from '../../report/junit.js';
-import { EXIT, explain } from '../failure.js';
-import { checkWritable, makeFolder } from './out-files.js';
-import { printStderr } from './output.js';
-import { REPORT_FILE } from './report-file.js';
-import { isDisposable, JUNIT_FILE, writeSingleFile } from './single-file.js';
-import { statIfExists } from './whole-file.js';
+import { junitXml } from '../../report/junit.ts';
+import { EXIT, explain } from '../failure.ts';
+import { checkWritable, makeFolder } from './out-files.ts';
+import { printStderr } from './output.ts';
+import { REPORT_FILE } from './report-file.ts';
+import { isDisposable, JUNIT_FILE, writeSingleFile } from './single-file.ts';
+import { statIfExists } from './whole-file.ts';
 
 export interface FailedCommand {
   readonly args: readonly string[];

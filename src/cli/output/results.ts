@@ -5,15 +5,15 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import type { Colors } from '../../report/table.js';
-import type { OutputFormat } from '../arguments.js';
-import { machineJson } from './manifest.js';
-import { checkOutFolder } from './out-files.js';
-import type { Copies } from './out-folder/copies-folder.js';
-import type { Replacement, ResultFiles } from './out-folder/replace-results.js';
-import { print, printStderr, printText, styleOf } from './output.js';
-import { ReportFile } from './report-file.js';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import type { Colors } from '../../report/table.ts';
+import type { OutputFormat } from '../arguments.ts';
+import { machineJson } from './manifest.ts';
+import { checkOutFolder } from './out-files.ts';
+import type { Copies } from './out-folder/copies-folder.ts';
+import type { Replacement, ResultFiles } from './out-folder/replace-results.ts';
+import { print, printStderr, printText, styleOf } from './output.ts';
+import { ReportFile } from './report-file.ts';
 
 /** The same results as data, as CSV and as text for people. */
 interface Results {
@@ -24,7 +24,7 @@ interface Results {
 
 export async function printResults(format: OutputFormat, { data, csv, text }: Results): Promise<void> {
   if (format === 'json') {
-    const { jsonPieces, toJson } = await import('../../report/json.js');
+    const { jsonPieces, toJson } = await import('../../report/json.ts');
     for (const piece of isList(data) ? jsonPieces(data) : [toJson(data)]) await print(piece);
   } else if (format === 'csv' && csv !== undefined) await print(await csv());
   else await printText(text(styleOf()));
@@ -60,7 +60,7 @@ export class OutFolder {
     await checkOutFolder(options.out);
     // A sweep's journal saves its work even if the results cannot be replaced, so a sweep may start while they are still open.
     if (options.out !== undefined && !replacement.accumulates && replacement.owner !== 'sweep') {
-      await (await import('./out-folder/held-files.js')).checkResultsNotHeld(options.out, replacement.owner);
+      await (await import('./out-folder/held-files.ts')).checkResultsNotHeld(options.out, replacement.owner);
     }
     return new OutFolder(options, replacement);
   }
@@ -80,13 +80,13 @@ export class OutFolder {
     if (folder === undefined) return;
     const { texts = new Map<string, string>(), originals = [] } = this.copies ?? {};
     const subfolder =
-      this.copies && (await (await import('./out-folder/copies-folder.js')).freeCopiesFolder(folder, this.copies));
+      this.copies && (await (await import('./out-folder/copies-folder.ts')).freeCopiesFolder(folder, this.copies));
     const copies = Object.fromEntries([...texts].map(([name, text]) => [`${subfolder}/${name}`, text]));
     const given = { ...this.replacement, ...more };
     const replacement = { ...given, inputs: [...(given.inputs ?? []), ...originals] };
     const all = { ...files, ...copies, 'machine.json': machineJson(startedMs, machine) };
     const hadResults = existsSync(join(folder, 'manifest.json'));
-    await (await import('./out-folder/replace-results.js')).replaceResults(folder, all, replacement);
+    await (await import('./out-folder/replace-results.ts')).replaceResults(folder, all, replacement);
     // A file that a plug-in imports may be private.
     if (texts.size > 0) printStderr(`copied to ${join(folder, subfolder!)}: ${[...texts.keys()].join(', ')}`);
     printStderr(`written: ${folder}`);
@@ -97,7 +97,7 @@ export class OutFolder {
     const { report, junit, openmetrics, tla } = this.options;
     const own = [...Object.keys(all), ...drafts, ...retained].map((name) => join(folder, name));
     const paths = [...own, ...inputs, report, junit, openmetrics, tla].filter((path) => path !== undefined);
-    (await import('./out-folder/other-files.js')).mentionOtherFiles(folder, { paths, sinceMs: startedMs });
+    (await import('./out-folder/other-files.ts')).mentionOtherFiles(folder, { paths, sinceMs: startedMs });
   }
 }
 

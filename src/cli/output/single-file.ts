@@ -16,11 +16,11 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { access, constants, readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { UsageError } from '../failure.js';
-import { checkWritable, isStdout } from './out-files.js';
-import type { FileContent } from './out-stream.js';
-import { print, setStdoutOption, stdoutOption } from './output.js';
-import { isReplaceable, statIfExists, withPathInError, writeWhole } from './whole-file.js';
+import { UsageError } from '../failure.ts';
+import { checkWritable, isStdout } from './out-files.ts';
+import type { FileContent } from './out-stream.ts';
+import { print, setStdoutOption, stdoutOption } from './output.ts';
+import { isReplaceable, statIfExists, withPathInError, writeWhole } from './whole-file.ts';
 
 /** What one option writes, and how to recognise it. */
 export interface FileKind {
@@ -76,7 +76,7 @@ export async function writeSingleFile(kind: FileKind, path: string, content: Fil
   }
   const state = await stateOf(kind, path);
   if (state === 'foreign' || (state === 'edited' && !isRepeatedBy(await readFile(path, 'utf8'), content))) {
-    const { keep } = await import('./out-folder/replace-results.js');
+    const { keep } = await import('./out-folder/replace-results.ts');
     await keep(dirname(path), [basename(path)], new Map());
   }
   await writeWhole(path, content);

@@ -16,7 +16,7 @@ import {
 } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 import type { Readable } from 'node:stream';
-import type { FileContent } from './out-stream.js';
+import type { FileContent } from './out-stream.ts';
 
 /**
  * Writes a file completely or not at all: under a temporary name in the same folder, then renames it. Mode and owner are preserved.
@@ -42,7 +42,7 @@ async function write(path: string, content: FileContent): Promise<void> {
   const existing = await statIfExists(target);
   if (descriptor === undefined && (existing === undefined || existing.isFile()))
     return replace(target, existing, content);
-  const { writeInto, writeToDescriptor } = await import('./out-stream.js');
+  const { writeInto, writeToDescriptor } = await import('./out-stream.ts');
   if (descriptor !== undefined) await writeToDescriptor(descriptor, target, content);
   else await writeInto(path, existing!.isFIFO(), content);
 }

@@ -3,14 +3,14 @@
  * Stored results of those releases may therefore have other settings than the same command has today. This file finds out, and says so.
  */
 
-import { choiceOptionAt } from '../../scenario/choice-options.js';
-import { readDocument } from '../../scenario/document.js';
-import { standardDocument } from '../../scenario/find-path.js';
-import { parseScenario, type Setting, type SweepAxis, settingsOfCell } from '../../scenario/index.js';
-import { withCasesExpanded } from '../../scenario/settings.js';
-import { printStderr } from '../output/output.js';
-import { version } from '../package-info.js';
-import type { ValidScenario } from '../scenario-file.js';
+import { choiceOptionAt } from '../../scenario/choice-options.ts';
+import { readDocument } from '../../scenario/document.ts';
+import { standardDocument } from '../../scenario/find-path.ts';
+import { parseScenario, type Setting, type SweepAxis, settingsOfCell } from '../../scenario/index.ts';
+import { withCasesExpanded } from '../../scenario/settings.ts';
+import { printStderr } from '../output/output.ts';
+import { version } from '../package-info.ts';
+import type { ValidScenario } from '../scenario-file.ts';
 
 /** Parsing a cell takes milliseconds. */
 const MAX_CHECKED_CELLS = 200;

@@ -10,20 +10,20 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { greatest } from 'd3-array';
-import { fingerprint } from '../../host/files/fingerprints.js';
+import { fingerprint } from '../../host/files/fingerprints.ts';
 import {
   type ModuleFile,
   ModuleGraph,
   packageFilesAbove,
   partsOf,
   type UsedPackage,
-} from '../../host/plug-ins/modules/index.js';
-import { toJson } from '../../report/json.js';
-import { COPIES_FOLDER, type Copies, isWithin } from '../output/out-folder/copies-folder.js';
-import { KEPT_FOLDER_PREFIX } from '../output/out-folder/replace-results.js';
-import { printStderr } from '../output/output.js';
-import type { ScenarioSource, ValidScenario } from '../scenario-file.js';
-import { isInnerPath, type RecordedCopies } from './recorded-command.js';
+} from '../../host/plug-ins/modules/index.ts';
+import { toJson } from '../../report/json.ts';
+import { COPIES_FOLDER, type Copies, isWithin } from '../output/out-folder/copies-folder.ts';
+import { KEPT_FOLDER_PREFIX } from '../output/out-folder/replace-results.ts';
+import { printStderr } from '../output/output.ts';
+import type { ScenarioSource, ValidScenario } from '../scenario-file.ts';
+import { isInnerPath, type RecordedCopies } from './recorded-command.ts';
 
 /** As for a module, line ends do not count. */
 export const fingerprintOfCopy = (text: string): string => fingerprint(text.replaceAll('\r\n', '\n'));

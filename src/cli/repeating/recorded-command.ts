@@ -7,8 +7,8 @@
  */
 
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { count, fitting, list, object, type Shaped, text, words } from '../../engine/shape.js';
-import { shellWord } from '../../words/shell.js';
+import { count, fitting, list, object, type Shaped, text, words } from '../../engine/shape.ts';
+import { shellWord } from '../../words/shell.ts';
 
 /** The options that only change figures. */
 const FIGURE_OPTIONS: readonly string[] = [

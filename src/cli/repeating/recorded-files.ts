@@ -9,17 +9,17 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { fingerprint } from '../../host/files/fingerprints.js';
-import { modelText } from '../../host/files/models.js';
-import { readTextFile } from '../../host/files/text-file.js';
-import { traceText } from '../../host/files/trace-file.js';
-import { ModuleGraph, partsOf, type UsedPackage } from '../../host/plug-ins/modules/index.js';
-import { listed } from '../../words/list.js';
-import { shellWord } from '../../words/shell.js';
-import { UsageError } from '../failure.js';
-import type { ScenarioSource, ValidScenario } from '../scenario-file.js';
-import { copiesFolderIn, fingerprintOfCopy } from './plug-in-copies.js';
-import type { RecordedCommand, RecordedFile } from './recorded-command.js';
+import { fingerprint } from '../../host/files/fingerprints.ts';
+import { modelText } from '../../host/files/models.ts';
+import { readTextFile } from '../../host/files/text-file.ts';
+import { traceText } from '../../host/files/trace-file.ts';
+import { ModuleGraph, partsOf, type UsedPackage } from '../../host/plug-ins/modules/index.ts';
+import { listed } from '../../words/list.ts';
+import { shellWord } from '../../words/shell.ts';
+import { UsageError } from '../failure.ts';
+import type { ScenarioSource, ValidScenario } from '../scenario-file.ts';
+import { copiesFolderIn, fingerprintOfCopy } from './plug-in-copies.ts';
+import type { RecordedCommand, RecordedFile } from './recorded-command.ts';
 
 export function recordedFiles(
   sources: readonly ScenarioSource[],

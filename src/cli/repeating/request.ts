@@ -8,11 +8,11 @@
 
 import { basename, isAbsolute } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import type { SweepAxis } from '../../scenario/index.js';
-import { UsageError } from '../failure.js';
-import { printStderr } from '../output/output.js';
-import type { OutFolder } from '../output/results.js';
-import { isManifest, readScenario, type ScenarioSource, type ValidScenario } from '../scenario-file.js';
+import type { SweepAxis } from '../../scenario/index.ts';
+import { UsageError } from '../failure.ts';
+import { printStderr } from '../output/output.ts';
+import type { OutFolder } from '../output/results.ts';
+import { isManifest, readScenario, type ScenarioSource, type ValidScenario } from '../scenario-file.ts';
 import {
   combinedOptions,
   optionsInForceNote,
@@ -20,8 +20,8 @@ import {
   typedOptionsOf,
   usableOptions,
   valuesOf,
-} from './recorded-command.js';
-import type { OpenedManifest } from './stored-manifest.js';
+} from './recorded-command.ts';
+import type { OpenedManifest } from './stored-manifest.ts';
 
 export interface Request<Options> {
   readonly sources: readonly ScenarioSource[];
@@ -60,7 +60,7 @@ export async function requestOf<Options extends GivenOptions>(
       sources.push(source);
       continue;
     }
-    const { openManifest } = await import('./stored-manifest.js');
+    const { openManifest } = await import('./stored-manifest.ts');
     const repeatedBy = names.length === 1 ? command.name() : undefined;
     const runsPlugIns = given.runPlugIns === true;
     const stored = openManifest(source, { repeatedBy, givenOptions, runsPlugIns, say: printStderr });
@@ -83,7 +83,7 @@ export async function requestOf<Options extends GivenOptions>(
   if (stored === undefined) return requestWith(given, combinedOptions([], givenOptions));
 
   // Combine the recorded options with the given ones, and say which recorded ones are left.
-  const { withFullPaths } = await import('../../scenario/index.js');
+  const { withFullPaths } = await import('../../scenario/index.ts');
   const fullPath = (path: string): string => withFullPaths([{ path, value: '' }], sources[0]!.text)[0]!.path;
   const typed = combinedOptions(usableOptions(stored.options, given), givenOptions, fullPath);
   const shard = stored.shard === undefined || 'shard' in given ? [] : [`--shard=${stored.shard}`];
@@ -119,8 +119,8 @@ async function recordOf(
   { valid, typed, out }: { valid: readonly ValidScenario[]; typed: readonly string[]; out: OutFolder },
 ): Promise<RecordedCommand> {
   const [{ recordedFiles }, { copiesOf }] = await Promise.all([
-    import('./recorded-files.js'),
-    import('./plug-in-copies.js'),
+    import('./recorded-files.ts'),
+    import('./plug-in-copies.ts'),
   ]);
   const scenarios = sources.map(({ shownAs, text }) => ({
     name: isAbsolute(shownAs) ? basename(shownAs) : shownAs,

@@ -7,16 +7,16 @@
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
-import { count, fitting, isObject, list, object, type Shaped, text } from '../../engine/shape.js';
-import { choiceOptionAt } from '../../scenario/choice-options.js';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
-import { UsageError } from '../failure.js';
-import { isNewerFormat, settingsFingerprint } from '../output/manifest.js';
-import { version } from '../package-info.js';
-import type { ScenarioSource } from '../scenario-file.js';
-import { warnOfDroppedOptions } from './dropped-options.js';
-import { commandShape, optionName, type RecordedFile, valuesOfOption } from './recorded-command.js';
-import { ManifestFiles } from './recorded-files.js';
+import { count, fitting, isObject, list, object, type Shaped, text } from '../../engine/shape.ts';
+import { choiceOptionAt } from '../../scenario/choice-options.ts';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { UsageError } from '../failure.ts';
+import { isNewerFormat, settingsFingerprint } from '../output/manifest.ts';
+import { version } from '../package-info.ts';
+import type { ScenarioSource } from '../scenario-file.ts';
+import { warnOfDroppedOptions } from './dropped-options.ts';
+import { commandShape, optionName, type RecordedFile, valuesOfOption } from './recorded-command.ts';
+import { ManifestFiles } from './recorded-files.ts';
 
 const entryShape = object({
   'format?': text,

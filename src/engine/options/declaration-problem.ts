@@ -1,6 +1,6 @@
-import type { OptionDeclaration } from './declaration.js';
-import { nearest } from './nearest.js';
-import { isMap, optionProblems } from './values.js';
+import type { OptionDeclaration } from './declaration.ts';
+import { nearest } from './nearest.ts';
+import { isMap, optionProblems } from './values.ts';
 
 const EXAMPLE = "{ type: 'duration', default: '5s', help: 'what it means' }";
 const COMMON = ['type', 'help', 'default', 'optional', 'atMost', 'inWords'];

@@ -1,5 +1,5 @@
-import type { MapType, OptionDeclaration, OptionDeclarations, OptionType } from './declaration.js';
-import { rangeText } from './read.js';
+import type { MapType, OptionDeclaration, OptionDeclarations, OptionType } from './declaration.ts';
+import { rangeText } from './read.ts';
 
 export interface OptionDescription {
   readonly name: string;

@@ -1,5 +1,5 @@
-import type { OptionType } from './declaration.js';
-import { readScalar, type ScalarType } from './read.js';
+import type { OptionType } from './declaration.ts';
+import { readScalar, type ScalarType } from './read.ts';
 
 /** An option's value as a plain number in a fixed unit, or as a boolean. */
 export interface Quantity {

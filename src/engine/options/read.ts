@@ -3,8 +3,8 @@
  * invalid value gives a description of what was expected, and perhaps a hint.
  */
 
-import type { OptionBounds, OptionType, OptionValue } from './declaration.js';
-import { nearest } from './nearest.js';
+import type { OptionBounds, OptionType, OptionValue } from './declaration.ts';
+import { nearest } from './nearest.ts';
 import {
   type ParsedValue,
   readBitRate,
@@ -15,7 +15,7 @@ import {
   readRate,
   readRatio,
   readSize,
-} from './units.js';
+} from './units.ts';
 
 export type ScalarType = Exclude<
   OptionType,

@@ -4,7 +4,7 @@
  * Each function takes any value from a file and returns either the number or a description of what was expected.
  */
 
-import { GAP, NUMBER, type QuantityKind, quantityPattern, UNIT_SIZES } from './unit-names.js';
+import { GAP, NUMBER, type QuantityKind, quantityPattern, UNIT_SIZES } from './unit-names.ts';
 
 export type ParsedValue<T = number> =
   | { readonly ok: true; readonly value: T }

@@ -12,8 +12,8 @@ import {
   type OptionValues,
   UNIT_SUFFIX,
   type WrittenOptions,
-} from './declaration.js';
-import { readScalar } from './read.js';
+} from './declaration.ts';
+import { readScalar } from './read.ts';
 
 /** A problem with one option. `path` leads to it from the map of all options. */
 export interface OptionProblem {

@@ -5,9 +5,9 @@
  *   length of the JSON (varint) | JSON, with `{ rows: N }` in place of each column | the columns, in the same order
  */
 
-import type { Recording } from '../../run/recording/recording.js';
-import { fromBase64Url, toBase64Url } from './base64-url.js';
-import { thinnedRecording } from './thinned.js';
+import type { Recording } from '../../run/recording/recording.ts';
+import { fromBase64Url, toBase64Url } from './base64-url.ts';
+import { thinnedRecording } from './thinned.ts';
 
 /** Takes the place of a column in the part that is written as JSON. */
 interface ColumnPlaceholder {

@@ -5,9 +5,9 @@
  * step function of time). Its `moments` are notable events, such as elections and faults.
  */
 
-import { slowestRequest } from '../../run/recording/counted.js';
-import type { ChangeSeries, MemberStates, Recording } from '../../run/recording/recording.js';
-import type { Columns } from '../../run/recording/table.js';
+import { slowestRequest } from '../../run/recording/counted.ts';
+import type { ChangeSeries, MemberStates, Recording } from '../../run/recording/recording.ts';
+import type { Columns } from '../../run/recording/table.ts';
 
 /** With a factor of 1, messages are kept for this long before and after each moment. */
 const AROUND_US = 3_000_000;

@@ -1,11 +1,11 @@
 /* The data that is embedded in an HTML report, from which the playground (etcdsim's browser app) opens the report's runs. */
 
-import type { Findings } from '../../analysis/judging/experiments/findings.js';
-import type { RunResult } from '../../run/result.js';
-import type { RunSummary } from '../../run/summary/summary.js';
-import type { Setting } from '../../scenario/settings.js';
-import type { Counterexample } from '../../search/counterexample.js';
-import type { EmbeddedPlugIn } from '../plug-in-module.js';
+import type { Findings } from '../../analysis/judging/experiments/findings.ts';
+import type { RunResult } from '../../run/result.ts';
+import type { RunSummary } from '../../run/summary/summary.ts';
+import type { Setting } from '../../scenario/settings.ts';
+import type { Counterexample } from '../../search/counterexample.ts';
+import type { EmbeddedPlugIn } from '../plug-in-module.ts';
 
 /** The element that holds the content of a report, as JSON. */
 export const CONTENT_ID = 'etcdsim-report';

@@ -7,9 +7,9 @@
  * sweep-answer.ts words the answer, and grid-figure.ts chooses the figure.
  */
 
-import { escapeXml } from '../../report/figures/figure-frame.js';
-import { CONTENT_ID, type ReportContent } from './content.js';
-import { type ReportSection, sectionsHtml } from './section.js';
+import { escapeXml } from '../../report/figures/figure-frame.ts';
+import { CONTENT_ID, type ReportContent } from './content.ts';
+import { type ReportSection, sectionsHtml } from './section.ts';
 
 export interface Report {
   /** The title of the window. */

@@ -5,11 +5,11 @@
  * to `put_latency`, and `cpu_m1` to `cpu_*`.
  */
 
-import type { Assertion } from '../../analysis/judging/assertions.js';
-import { significantDigitsText } from '../../report/numbers.js';
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import { countText, readableUnit } from '../../words/number.js';
+import type { Assertion } from '../../analysis/judging/assertions.ts';
+import { significantDigitsText } from '../../report/numbers.ts';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import { countText, readableUnit } from '../../words/number.ts';
 
 /** The titles of the quantities that only drills and the totals of a sweep have. A run's metrics have theirs in metrics.json. */
 const TOTAL_TITLES: Readonly<Record<string, string>> = {

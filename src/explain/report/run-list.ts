@@ -1,12 +1,12 @@
-import { CHOICE_KEYS, choiceOptionAt, withoutForeignOptions } from '../../scenario/choice-options.js';
-import { readDocument, readYamlValue } from '../../scenario/document.js';
-import { standardDocument } from '../../scenario/find-path.js';
-import { parsePath, valueAt } from '../../scenario/path.js';
-import { applySettings, type Setting, withCasesExpanded } from '../../scenario/settings.js';
-import type { Counterexample } from '../../search/counterexample.js';
-import { knownChoices } from '../read-scenario.js';
-import { applyEdits, type Edit } from '../sentence/edit.js';
-import type { ReportContent, ReportedRun, ScenarioRun } from './content.js';
+import { CHOICE_KEYS, choiceOptionAt, withoutForeignOptions } from '../../scenario/choice-options.ts';
+import { readDocument, readYamlValue } from '../../scenario/document.ts';
+import { standardDocument } from '../../scenario/find-path.ts';
+import { parsePath, valueAt } from '../../scenario/path.ts';
+import { applySettings, type Setting, withCasesExpanded } from '../../scenario/settings.ts';
+import type { Counterexample } from '../../search/counterexample.ts';
+import { knownChoices } from '../read-scenario.ts';
+import { applyEdits, type Edit } from '../sentence/edit.ts';
+import type { ReportContent, ReportedRun, ScenarioRun } from './content.ts';
 
 /** Collects the runs that a report can open. */
 export class RunList implements Pick<ReportContent, 'scenarios' | 'runs'> {

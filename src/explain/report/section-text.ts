@@ -1,10 +1,10 @@
 /* Renders the sections of a report (each a question with its answer, table and notes) for a terminal or as Markdown. */
 
-import { markdownTable, markdownText } from '../../report/markdown.js';
-import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
-import { sentences } from '../../words/list.js';
-import type { ComparisonTable } from '../sweep/comparison-table.js';
-import type { ReportSection, SectionCell, SectionTable } from './section.js';
+import { markdownTable, markdownText } from '../../report/markdown.ts';
+import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.ts';
+import { sentences } from '../../words/list.ts';
+import type { ComparisonTable } from '../sweep/comparison-table.ts';
+import type { ReportSection, SectionCell, SectionTable } from './section.ts';
 
 /** Sections for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
 export function sectionsText([first, ...others]: readonly ReportSection[], color: Colors): string {

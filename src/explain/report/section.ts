@@ -1,10 +1,10 @@
 /* The *sections* of which a report consists, and their rendering as static HTML. */
 
-import { type Figure, figureSvg } from '../../report/figures/figure.js';
-import { escapeXml } from '../../report/figures/figure-frame.js';
-import { NARROW } from '../../report/figures/plot-frame.js';
-import { unbroken } from '../../words/number.js';
-import { REPORT_ID, type ReportContent } from './content.js';
+import { type Figure, figureSvg } from '../../report/figures/figure.ts';
+import { escapeXml } from '../../report/figures/figure-frame.ts';
+import { NARROW } from '../../report/figures/plot-frame.ts';
+import { unbroken } from '../../words/number.ts';
+import { REPORT_ID, type ReportContent } from './content.ts';
 
 /** A result in words. */
 export interface Headline {

@@ -5,11 +5,11 @@
  */
 
 import { mean } from 'd3-array';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { groupBy } from '../../engine/index.js';
-import { meansText, meanText } from '../../report/numbers.js';
-import type { MetricValue } from '../../run/result.js';
-import { metricPhrase, metricTitle } from './metric-words.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { groupBy } from '../../engine/index.ts';
+import { meansText, meanText } from '../../report/numbers.ts';
+import type { MetricValue } from '../../run/result.ts';
+import { metricPhrase, metricTitle } from './metric-words.ts';
 
 type Runs = readonly Pick<CellResult, 'cell' | 'metrics'>[];
 

@@ -1,14 +1,14 @@
 /* The report section for a counterexample that `etcdsim check` found. */
 
-import { invariants } from '../../checking/invariants/index.js';
-import { violationParts } from '../../checking/violation-lines.js';
-import { type Counterexample, departuresOf, describeCluster } from '../../search/counterexample.js';
-import { isCore } from '../../search/levels.js';
-import { MEMBER_STATES_HEADING } from '../../search/member-states.js';
-import { foldSteps } from '../../search/step-folding.js';
-import { capital } from '../../words/list.js';
-import { stepTexts } from '../words/step-text.js';
-import type { ReportSection } from './section.js';
+import { invariants } from '../../checking/invariants/index.ts';
+import { violationParts } from '../../checking/violation-lines.ts';
+import { type Counterexample, departuresOf, describeCluster } from '../../search/counterexample.ts';
+import { isCore } from '../../search/levels.ts';
+import { MEMBER_STATES_HEADING } from '../../search/member-states.ts';
+import { foldSteps } from '../../search/step-folding.ts';
+import { capital } from '../../words/list.ts';
+import { stepTexts } from '../words/step-text.ts';
+import type { ReportSection } from './section.ts';
 
 /** What the violation of a property means. */
 const HARMS: Readonly<Record<string, string>> = {

@@ -3,12 +3,12 @@
  * description in English, and carries the edits to the YAML that add it.
  */
 
-import type { MenuChoice } from './control.js';
-import { type DescribedScenario, writtenAt, writtenTime } from './described.js';
-import { distancePath, distanceUs } from './distance-clause.js';
-import type { Edit } from './edit.js';
-import { endsOfFaults, newFaults } from './fault-clause.js';
-import { oneRegionChoice, regionsEdits } from './zones-clause.js';
+import type { MenuChoice } from './control.ts';
+import { type DescribedScenario, writtenAt, writtenTime } from './described.ts';
+import { distancePath, distanceUs } from './distance-clause.ts';
+import type { Edit } from './edit.ts';
+import { endsOfFaults, newFaults } from './fault-clause.ts';
+import { oneRegionChoice, regionsEdits } from './zones-clause.ts';
 
 /** The entries that apply to this scenario, grouped by heading. */
 export function additionsTo(described: DescribedScenario): readonly MenuChoice[] {

@@ -5,12 +5,12 @@
  * declares a *phrase*: a template for its words, in which the words in [brackets] open the menu of balancers.
  */
 
-import type { BalancerChoice } from '../../engine/index.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import type { MenuChoice, SentencePart } from './control.js';
-import { type DescribedScenario, memberNames } from './described.js';
-import { BALANCER_GROUPS, byHeading, headingIn, OTHERS } from './menus.js';
-import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
+import type { BalancerChoice } from '../../engine/index.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import type { MenuChoice, SentencePart } from './control.ts';
+import { type DescribedScenario, memberNames } from './described.ts';
+import { BALANCER_GROUPS, byHeading, headingIn, OTHERS } from './menus.ts';
+import { type PhraseContext, phraseParts, phraseText } from './phrase.ts';
 
 /** Whether there are requests, and more than one member that they could go to. */
 export function hasBalancer({ workload, cluster }: ResolvedScenario): boolean {

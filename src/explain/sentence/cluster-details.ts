@@ -6,15 +6,15 @@
  * *written* if the YAML has it explicitly.
  */
 
-import { meanUs, readValue } from '../../engine/index.js';
-import type { RaftSettings } from '../../model/etcd/config.js';
-import { databaseContents } from '../../run/database-contents.js';
-import type { MemberSetting } from '../../scenario/config.js';
-import { departureFromEtcd } from '../../scenario/not-etcd.js';
-import { type Control, type MenuChoice, removal } from './control.js';
-import { type DescribedScenario, type Details, writtenAt, writtenTime } from './described.js';
-import type { Edit } from './edit.js';
-import { countControl, durationControl, spreadText } from './number-control.js';
+import { meanUs, readValue } from '../../engine/index.ts';
+import type { RaftSettings } from '../../model/etcd/config.ts';
+import { databaseContents } from '../../run/database-contents.ts';
+import type { MemberSetting } from '../../scenario/config.ts';
+import { departureFromEtcd } from '../../scenario/not-etcd.ts';
+import { type Control, type MenuChoice, removal } from './control.ts';
+import { type DescribedScenario, type Details, writtenAt, writtenTime } from './described.ts';
+import type { Edit } from './edit.ts';
+import { countControl, durationControl, spreadText } from './number-control.ts';
 
 /** What is unusual about API servers, disks and timeouts, in short sentences. */
 export function clusterDetails(described: DescribedScenario): Details {

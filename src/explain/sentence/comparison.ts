@@ -5,14 +5,14 @@
  * are compared by the texts of their controls. *Distance* is the one-way egress delay of the members, or else of the clients.
  */
 
-import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import { durationText } from '../../words/duration.js';
-import { balancerChoices, hasBalancer } from './balancer-clause.js';
-import { type Control, type MenuChoice, plainText, type Sentence, type SentencePart } from './control.js';
-import { type DescribedScenario, writtenAt } from './described.js';
-import { delayKind, distanceEdits, distancePath, distanceUs } from './distance-clause.js';
-import { sentenceOf } from './sentence.js';
-import { DISTANCES_US, delayText, oneRegionChoice } from './zones-clause.js';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.ts';
+import { durationText } from '../../words/duration.ts';
+import { balancerChoices, hasBalancer } from './balancer-clause.ts';
+import { type Control, type MenuChoice, plainText, type Sentence, type SentencePart } from './control.ts';
+import { type DescribedScenario, writtenAt } from './described.ts';
+import { delayKind, distanceEdits, distancePath, distanceUs } from './distance-clause.ts';
+import { sentenceOf } from './sentence.ts';
+import { DISTANCES_US, delayText, oneRegionChoice } from './zones-clause.ts';
 
 /** How a scenario differs from the one that the playground compares it with. */
 export interface Differences {

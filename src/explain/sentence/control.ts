@@ -1,6 +1,6 @@
 /* The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. */
 
-import type { Edit } from './edit.js';
+import type { Edit } from './edit.ts';
 
 /** A scenario as a sentence: plain words, and words that can be changed. */
 export type Sentence = readonly SentencePart[];

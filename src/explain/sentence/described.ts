@@ -1,6 +1,6 @@
-import type { Choices, ResolvedScenario } from '../../scenario/index.js';
-import { type KeyPath, parsePath, valueAt } from '../../scenario/path.js';
-import type { SentencePart } from './control.js';
+import type { Choices, ResolvedScenario } from '../../scenario/index.ts';
+import { type KeyPath, parsePath, valueAt } from '../../scenario/path.ts';
+import type { SentencePart } from './control.ts';
 
 /** A scenario, with all that it takes to describe it as the playground's editable sentence. */
 export interface DescribedScenario {

@@ -5,13 +5,13 @@
  * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
  */
 
-import type { HostConfig } from '../../model/network/types.js';
-import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
-import { type DescribedScenario, writtenAt, writtenTime } from './described.js';
-import type { Edit } from './edit.js';
-import { notableLatencyUs } from './network-details.js';
-import { durationControl, numberText } from './number-control.js';
-import { delayText, ONE_WAY, oneRegionChoice } from './zones-clause.js';
+import type { HostConfig } from '../../model/network/types.ts';
+import { type Control, type MenuChoice, removal, type SentencePart } from './control.ts';
+import { type DescribedScenario, writtenAt, writtenTime } from './described.ts';
+import type { Edit } from './edit.ts';
+import { notableLatencyUs } from './network-details.ts';
+import { durationControl, numberText } from './number-control.ts';
+import { delayText, ONE_WAY, oneRegionChoice } from './zones-clause.ts';
 
 const MEMBERS = 'network.members.egress';
 const CLIENTS = 'network.clients.egress';

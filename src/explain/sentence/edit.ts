@@ -1,6 +1,6 @@
-import { parsePath } from '../../scenario/path.js';
-import { mended } from './mend.js';
-import { withoutValue, withWritten } from './splice.js';
+import { parsePath } from '../../scenario/path.ts';
+import { mended } from './mend.ts';
+import { withoutValue, withWritten } from './splice.ts';
 
 /** A change of one setting. Without a value, the setting goes back to its default. */
 export interface Edit {

@@ -6,15 +6,15 @@
  * menu of faults. An *operation* is a fault that an operator performs, such as a restart.
  */
 
-import type { FaultConfig } from '../../model/faults/index.js';
-import { listed } from '../../words/list.js';
-import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
-import { type DescribedScenario, memberNames, roundTimeUs, writtenTime } from './described.js';
-import type { Edit } from './edit.js';
-import { byHeading, FAULT_GROUPS, headingIn, OPERATIONS } from './menus.js';
-import { durationControl } from './number-control.js';
-import { memberText } from './option-control.js';
-import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
+import type { FaultConfig } from '../../model/faults/index.ts';
+import { listed } from '../../words/list.ts';
+import { type Control, type MenuChoice, removal, type SentencePart } from './control.ts';
+import { type DescribedScenario, memberNames, roundTimeUs, writtenTime } from './described.ts';
+import type { Edit } from './edit.ts';
+import { byHeading, FAULT_GROUPS, headingIn, OPERATIONS } from './menus.ts';
+import { durationControl } from './number-control.ts';
+import { memberText } from './option-control.ts';
+import { type PhraseContext, phraseParts, phraseText } from './phrase.ts';
 
 type Fault = DescribedScenario['choices']['faults'][number];
 

@@ -4,12 +4,12 @@
  * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
  */
 
-import type { Control, SentencePart } from './control.js';
-import { type DescribedScenario, memberNames, writtenAt } from './described.js';
-import { distanceParts } from './distance-clause.js';
-import type { Edit } from './edit.js';
-import { countControl } from './number-control.js';
-import { zonesOfMembers, zonesParts } from './zones-clause.js';
+import type { Control, SentencePart } from './control.ts';
+import { type DescribedScenario, memberNames, writtenAt } from './described.ts';
+import { distanceParts } from './distance-clause.ts';
+import type { Edit } from './edit.ts';
+import { countControl } from './number-control.ts';
+import { zonesOfMembers, zonesParts } from './zones-clause.ts';
 
 const PROFILE = 'network.members.egress.profile';
 

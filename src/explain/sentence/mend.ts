@@ -4,10 +4,10 @@
  */
 
 import { isMap, isSeq, parseDocument } from 'yaml';
-import type { ScenarioError } from '../../scenario/index.js';
-import { type KeyPath, parsePath } from '../../scenario/path.js';
-import { readScenario } from '../read-scenario.js';
-import { withoutValue, withWritten } from './splice.js';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { type KeyPath, parsePath } from '../../scenario/path.ts';
+import { readScenario } from '../read-scenario.ts';
+import { withoutValue, withWritten } from './splice.ts';
 
 /** Maximum number of repairs: a list of axes can hold many invalid values. */
 const MAX_REPAIRS = 60;

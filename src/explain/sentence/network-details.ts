@@ -6,12 +6,12 @@
  */
 
 import { max } from 'd3-array';
-import { meanUs } from '../../engine/index.js';
-import { durationText } from '../../words/duration.js';
-import { removal } from './control.js';
-import { type DescribedScenario, type Details, writtenAt } from './described.js';
-import type { Edit } from './edit.js';
-import { countControl, durationControl, spreadText } from './number-control.js';
+import { meanUs } from '../../engine/index.ts';
+import { durationText } from '../../words/duration.ts';
+import { removal } from './control.ts';
+import { type DescribedScenario, type Details, writtenAt } from './described.ts';
+import type { Edit } from './edit.ts';
+import { countControl, durationControl, spreadText } from './number-control.ts';
 
 /** What is unusual about the network, in short sentences. */
 export function networkDetails(described: DescribedScenario): Details {

@@ -4,9 +4,9 @@
  * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
  */
 
-import { type DurationDistribution, meanUs } from '../../engine/index.js';
-import type { Control, NumberInput } from './control.js';
-import type { Edit } from './edit.js';
+import { type DurationDistribution, meanUs } from '../../engine/index.ts';
+import type { Control, NumberInput } from './control.ts';
+import type { Edit } from './edit.ts';
 
 interface NumberSetting {
   readonly id: string;

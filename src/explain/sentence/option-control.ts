@@ -5,11 +5,11 @@
  */
 
 import { sum } from 'd3-array';
-import { type OptionDeclaration, readValue } from '../../engine/index.js';
-import { listed } from '../../words/list.js';
-import type { MenuChoice, SentencePart } from './control.js';
-import type { Edit } from './edit.js';
-import { countControl, durationControl, numberText } from './number-control.js';
+import { type OptionDeclaration, readValue } from '../../engine/index.ts';
+import { listed } from '../../words/list.ts';
+import type { MenuChoice, SentencePart } from './control.ts';
+import type { Edit } from './edit.ts';
+import { countControl, durationControl, numberText } from './number-control.ts';
 
 /** Connects an option to the scenario: its path (`id`), the members that it may name, and the edits that set it. */
 export interface OptionBinding {

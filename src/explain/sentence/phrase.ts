@@ -6,9 +6,9 @@
  * without brackets, all plain words open the menu.
  */
 
-import { type NamedOptions, readValue, type WrittenOptions } from '../../engine/index.js';
-import type { ChoiceInput, Control, SentencePart } from './control.js';
-import { type OptionBinding, optionControl } from './option-control.js';
+import { type NamedOptions, readValue, type WrittenOptions } from '../../engine/index.ts';
+import type { ChoiceInput, Control, SentencePart } from './control.ts';
+import { type OptionBinding, optionControl } from './option-control.ts';
 
 /** What a phrase needs besides its words. */
 export interface PhraseContext {

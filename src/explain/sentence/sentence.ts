@@ -6,18 +6,18 @@
  * Each file *-clause.ts words one part of the scenario, such as its members or its faults.
  */
 
-import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import { capital } from '../../words/list.js';
-import { balancerClause, hasBalancer } from './balancer-clause.js';
-import { clusterDetails } from './cluster-details.js';
-import type { Sentence, SentencePart } from './control.js';
-import type { DescribedScenario } from './described.js';
-import { faultClauses } from './fault-clause.js';
-import { membersClause } from './members-clause.js';
-import { networkDetails } from './network-details.js';
-import { workloadClause } from './workload-clause.js';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.ts';
+import { capital } from '../../words/list.ts';
+import { balancerClause, hasBalancer } from './balancer-clause.ts';
+import { clusterDetails } from './cluster-details.ts';
+import type { Sentence, SentencePart } from './control.ts';
+import type { DescribedScenario } from './described.ts';
+import { faultClauses } from './fault-clause.ts';
+import { membersClause } from './members-clause.ts';
+import { networkDetails } from './network-details.ts';
+import { workloadClause } from './workload-clause.ts';
 
-export { plainText, type Sentence } from './control.js';
+export { plainText, type Sentence } from './control.ts';
 
 /** The length that is assumed for a run that has not happened yet. */
 export const UNKNOWN_LENGTH_US = 10e6;

@@ -15,7 +15,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { type KeyPath, withValueAt } from '../../scenario/path.js';
+import { type KeyPath, withValueAt } from '../../scenario/path.ts';
 
 /** Sections in the order in which scenarios have them. */
 const SECTIONS = ['name', 'description', 'seed', 'cluster', 'network', 'client', 'workload', 'faults', 'stop', 'sweep'];

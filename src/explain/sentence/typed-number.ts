@@ -7,13 +7,13 @@
  * Example: in a control that shows ms, `1s` is 1000, and `7,5` is refused because of its comma.
  */
 
-import type { ScenarioError } from '../../scenario/index.js';
-import { readQuantities } from '../../scenario/sweep/quantity.js';
-import { readScenario } from '../read-scenario.js';
-import type { Control, NumberInput } from './control.js';
-import { applyEdits, withEdits } from './edit.js';
-import { numberText } from './number-control.js';
-import { sentenceOf } from './sentence.js';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { readQuantities } from '../../scenario/sweep/quantity.ts';
+import { readScenario } from '../read-scenario.ts';
+import type { Control, NumberInput } from './control.ts';
+import { applyEdits, withEdits } from './edit.ts';
+import { numberText } from './number-control.ts';
+import { sentenceOf } from './sentence.ts';
 
 /** A value in the control's unit, or a sentence that says why the text is refused. */
 export type TypedNumber = { readonly value: number } | { readonly problem: string };

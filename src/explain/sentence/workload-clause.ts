@@ -5,13 +5,13 @@
  * declares a *phrase*: a template for its words, which is filled in with its options.
  */
 
-import type { OptionDeclaration, WrittenOptions } from '../../engine/index.js';
-import type { Control, MenuChoice, SentencePart } from './control.js';
-import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.js';
-import type { Edit } from './edit.js';
-import { byHeading, headingIn, OTHERS, WORKLOAD_GROUPS, WORKLOAD_WORDS } from './menus.js';
-import { durationControl } from './number-control.js';
-import { type PhraseContext, phraseParts, phraseText, saysLength } from './phrase.js';
+import type { OptionDeclaration, WrittenOptions } from '../../engine/index.ts';
+import type { Control, MenuChoice, SentencePart } from './control.ts';
+import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.ts';
+import type { Edit } from './edit.ts';
+import { byHeading, headingIn, OTHERS, WORKLOAD_GROUPS, WORKLOAD_WORDS } from './menus.ts';
+import { durationControl } from './number-control.ts';
+import { type PhraseContext, phraseParts, phraseText, saysLength } from './phrase.ts';
 
 const DEFAULT_LENGTH_US = 30e6;
 

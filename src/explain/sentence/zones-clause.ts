@@ -6,12 +6,12 @@
  * scenario lists the members first, and then the clients.
  */
 
-import type { HostConfig } from '../../model/network/types.js';
-import { countWord } from '../../words/number.js';
-import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
-import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.js';
-import type { Edit } from './edit.js';
-import { durationControl } from './number-control.js';
+import type { HostConfig } from '../../model/network/types.ts';
+import { countWord } from '../../words/number.ts';
+import { type Control, type MenuChoice, removal, type SentencePart } from './control.ts';
+import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.ts';
+import type { Edit } from './edit.ts';
+import { durationControl } from './number-control.ts';
 
 const ZONES = 'network.zones';
 /** AWS regions, whose RTTs are published. */

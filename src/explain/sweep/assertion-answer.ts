@@ -5,19 +5,19 @@
  * A `CellResult` is one run of a cell. A *line* is a set of cells that differ only along one numeric axis.
  */
 
-import { type Assertion, appliesTo } from '../../analysis/judging/assertions.js';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { missesUnanswered } from '../../analysis/judging/judgement.js';
-import { lostWorkNote, withNote } from '../../analysis/judging/lost-work.js';
-import { judgeCells } from '../../analysis/judging/tolerance.js';
-import { groupBy } from '../../engine/index.js';
-import { startsOverQuota } from '../../scenario/resolve.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { counted, countText } from '../../words/number.js';
-import type { Headline } from '../report/section.js';
-import { scenarioIn, settingOf, type WordedAxis } from './axis-words.js';
-import { type Grid, longestNumericAxis } from './grid.js';
-import { numberOf } from './scatter.js';
+import { type Assertion, appliesTo } from '../../analysis/judging/assertions.ts';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { missesUnanswered } from '../../analysis/judging/judgement.ts';
+import { lostWorkNote, withNote } from '../../analysis/judging/lost-work.ts';
+import { judgeCells } from '../../analysis/judging/tolerance.ts';
+import { groupBy } from '../../engine/index.ts';
+import { startsOverQuota } from '../../scenario/resolve.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import { counted, countText } from '../../words/number.ts';
+import type { Headline } from '../report/section.ts';
+import { scenarioIn, settingOf, type WordedAxis } from './axis-words.ts';
+import { type Grid, longestNumericAxis } from './grid.ts';
+import { numberOf } from './scatter.ts';
 
 /** A cell passes unless more of its replications fail than an assertion tolerates. */
 interface JudgedCell {

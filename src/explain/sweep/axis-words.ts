@@ -6,20 +6,20 @@
  */
 
 import { extent } from 'd3-array';
-import { BALANCER_AXIS, balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.js';
-import { type Cell, readableLabels, shortNames } from '../../report/cells.js';
-import type { Choices } from '../../scenario/choices.js';
-import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
-import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
-import { parseScenario } from '../../scenario/parse.js';
-import type { Setting } from '../../scenario/settings.js';
-import { pathsSetBy } from '../../scenario/sweep/cases.js';
-import { valueToSet } from '../../scenario/sweep/cell-settings.js';
-import { readQuantities } from '../../scenario/sweep/quantity.js';
-import { capital, eitherOf, listed, sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import type { QuestionPart } from '../report/section.js';
-import { type Sentence, sentenceOf } from '../sentence/sentence.js';
+import { BALANCER_AXIS, balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
+import { type Cell, readableLabels, shortNames } from '../../report/cells.ts';
+import type { Choices } from '../../scenario/choices.ts';
+import type { ResolvedScenario, SweepAxis } from '../../scenario/config.ts';
+import { kubernetesRelease } from '../../scenario/kubernetes-release.ts';
+import { parseScenario } from '../../scenario/parse.ts';
+import type { Setting } from '../../scenario/settings.ts';
+import { pathsSetBy } from '../../scenario/sweep/cases.ts';
+import { valueToSet } from '../../scenario/sweep/cell-settings.ts';
+import { readQuantities } from '../../scenario/sweep/quantity.ts';
+import { capital, eitherOf, listed, sentences } from '../../words/list.ts';
+import { countText } from '../../words/number.ts';
+import type { QuestionPart } from '../report/section.ts';
+import { type Sentence, sentenceOf } from '../sentence/sentence.ts';
 
 /** A scenario whose settings have several values each. */
 export interface VariedScenario {

@@ -7,18 +7,18 @@
  */
 
 import { mean } from 'd3-array';
-import { groupBy } from '../../engine/index.js';
-import type { Stack, StackFigureSpec } from '../../report/figures/stack-figure.js';
-import { STAR_NOTE } from '../../report/numbers.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { counted, countText } from '../../words/number.js';
-import { metricPhrase } from '../report/metric-words.js';
-import { BREAKDOWN_HEADING, BREAKDOWN_TITLES, SEQUENTIAL_REQUESTS } from '../why/breakdown.js';
-import { axisTitle, labelOf, type WordedAxis } from './axis-words.js';
-import { type FigureLayout, METRIC } from './figure-layout.js';
-import { type Grid, gridTitle } from './grid.js';
-import { barOf } from './grid-bars.js';
-import { leftOutText, limitPanels, MAX_ROWS, nameBy, type PlottedCell, plottedCells } from './plotted.js';
+import { groupBy } from '../../engine/index.ts';
+import type { Stack, StackFigureSpec } from '../../report/figures/stack-figure.ts';
+import { STAR_NOTE } from '../../report/numbers.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import { counted, countText } from '../../words/number.ts';
+import { metricPhrase } from '../report/metric-words.ts';
+import { BREAKDOWN_HEADING, BREAKDOWN_TITLES, SEQUENTIAL_REQUESTS } from '../why/breakdown.ts';
+import { axisTitle, labelOf, type WordedAxis } from './axis-words.ts';
+import { type FigureLayout, METRIC } from './figure-layout.ts';
+import { type Grid, gridTitle } from './grid.ts';
+import { barOf } from './grid-bars.ts';
+import { leftOutText, limitPanels, MAX_ROWS, nameBy, type PlottedCell, plottedCells } from './plotted.ts';
 
 const PARTS = Object.keys(BREAKDOWN_TITLES);
 

@@ -1,13 +1,13 @@
 /* Collects a sweep's caveats about Kubernetes (start-notes.ts). Each caveat appears once, with the cells that it applies to. */
 
 import { max } from 'd3-array';
-import { groupBy } from '../../engine/index.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { pathsSetBy } from '../../scenario/sweep/cases.js';
-import { capital, sentences } from '../../words/list.js';
-import { extrapolationNote, kubeadmNote, originNote } from '../start-notes.js';
-import { describeCells, scenarioIn } from './axis-words.js';
-import { type Grid, type GridCell, gridCells } from './grid.js';
+import { groupBy } from '../../engine/index.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { pathsSetBy } from '../../scenario/sweep/cases.ts';
+import { capital, sentences } from '../../words/list.ts';
+import { extrapolationNote, kubeadmNote, originNote } from '../start-notes.ts';
+import { describeCells, scenarioIn } from './axis-words.ts';
+import { type Grid, type GridCell, gridCells } from './grid.ts';
 
 /** Only these settings can change a note, and reading a scenario takes milliseconds. */
 const RELEVANT_PATHS =

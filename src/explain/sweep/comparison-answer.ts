@@ -17,14 +17,14 @@ import {
   isResultOpen,
   isUndecided,
   relativeDifference,
-} from '../../analysis/judging/comparison.js';
-import { DELAY_AXIS } from '../../analysis/sweep/baseline.js';
-import { meanText, numberText } from '../../report/numbers.js';
-import type { PairedComparison } from '../../run/result.js';
-import { listed } from '../../words/list.js';
-import type { Yardstick } from '../report/metric-words.js';
-import { describeCell, describeCells, nameInSentence, settingOf, tryNameCells } from './axis-words.js';
-import { resultField } from './comparison-table.js';
+} from '../../analysis/judging/comparison.ts';
+import { DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
+import { meanText, numberText } from '../../report/numbers.ts';
+import type { PairedComparison } from '../../run/result.ts';
+import { listed } from '../../words/list.ts';
+import type { Yardstick } from '../report/metric-words.ts';
+import { describeCell, describeCells, nameInSentence, settingOf, tryNameCells } from './axis-words.ts';
+import { resultField } from './comparison-table.ts';
 import {
   claimText,
   factorOf,
@@ -34,9 +34,9 @@ import {
   MORE_RUNS_HINT,
   UNTESTED_NOTE,
   undecidedText,
-} from './comparison-words.js';
-import { isNumeric } from './figure-layout.js';
-import { gridTitle, unitText } from './grid.js';
+} from './comparison-words.ts';
+import { isNumeric } from './figure-layout.ts';
+import { gridTitle, unitText } from './grid.ts';
 import {
   type Finding,
   largerUnclearRow,
@@ -45,7 +45,7 @@ import {
   undecidedRow,
   weakestRow,
   winnerOf,
-} from './sweep-comparison.js';
+} from './sweep-comparison.ts';
 
 /** The sentences that a summary can use about one metric. All but `answer` may be empty. */
 export interface ResultSentences {

@@ -9,16 +9,16 @@
  * Each cell is compared with the cell that has the *reference* value (here round robin). The *factor* is the ratio of their means.
  */
 
-import type { AxisComparison } from '../../analysis/judging/comparison.js';
-import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
-import type { Ratio } from '../../run/result.js';
-import { countText } from '../../words/number.js';
-import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from '../report/successful-latency.js';
-import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js';
-import { differenceField, factorOf, hidesDifference, resultText } from './comparison-words.js';
-import { trendRows } from './course-answer.js';
-import { gridTitle, unitText } from './grid.js';
-import { meansOf, quotedRows, type SweepComparison } from './sweep-comparison.js';
+import type { AxisComparison } from '../../analysis/judging/comparison.ts';
+import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.ts';
+import type { Ratio } from '../../run/result.ts';
+import { countText } from '../../words/number.ts';
+import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from '../report/successful-latency.ts';
+import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.ts';
+import { differenceField, factorOf, hidesDifference, resultText } from './comparison-words.ts';
+import { trendRows } from './course-answer.ts';
+import { gridTitle, unitText } from './grid.ts';
+import { meansOf, quotedRows, type SweepComparison } from './sweep-comparison.ts';
 
 export interface ComparisonTable {
   readonly title: string;

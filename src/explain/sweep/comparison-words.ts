@@ -10,11 +10,11 @@
  */
 
 import { greatest, least } from 'd3-array';
-import { type Obstacle, type Outcome, outcomeOf } from '../../analysis/judging/comparison.js';
-import { numberText } from '../../report/numbers.js';
-import type { DifferenceRow, PairedComparison, Ratio } from '../../run/result.js';
-import { capital, eitherOf } from '../../words/list.js';
-import { counted } from '../../words/number.js';
+import { type Obstacle, type Outcome, outcomeOf } from '../../analysis/judging/comparison.ts';
+import { numberText } from '../../report/numbers.ts';
+import type { DifferenceRow, PairedComparison, Ratio } from '../../run/result.ts';
+import { capital, eitherOf } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
 
 /** Why two cells cannot be compared: briefly for a table, and as a clause. */
 const OBSTACLES: Readonly<

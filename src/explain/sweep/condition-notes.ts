@@ -9,12 +9,12 @@
  */
 
 import { extent, least } from 'd3-array';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { groupBy } from '../../engine/index.js';
-import type { FirstElection } from '../../run/start-conditions.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { describeCells, type WordedAxis } from './axis-words.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { groupBy } from '../../engine/index.ts';
+import type { FirstElection } from '../../run/start-conditions.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { describeCells, type WordedAxis } from './axis-words.ts';
 
 export interface CellRuns {
   readonly runs: readonly Pick<CellResult, 'conditions'>[];

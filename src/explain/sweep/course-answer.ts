@@ -6,16 +6,16 @@
  */
 
 import { greatest, least } from 'd3-array';
-import type { AxisComparison } from '../../analysis/judging/comparison.js';
-import { omitsUnanswered } from '../../analysis/judging/cut-short.js';
-import { meansText, meanText, rangeText } from '../../report/numbers.js';
-import { countText } from '../../words/number.js';
-import type { Headline } from '../report/section.js';
-import { describeCell } from './axis-words.js';
-import { hidesDifference, isNotable } from './comparison-words.js';
-import { type Grid, gridCells, gridTitle, unitText } from './grid.js';
-import { numberOf } from './scatter.js';
-import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.js';
+import type { AxisComparison } from '../../analysis/judging/comparison.ts';
+import { omitsUnanswered } from '../../analysis/judging/cut-short.ts';
+import { meansText, meanText, rangeText } from '../../report/numbers.ts';
+import { countText } from '../../words/number.ts';
+import type { Headline } from '../report/section.ts';
+import { describeCell } from './axis-words.ts';
+import { hidesDifference, isNotable } from './comparison-words.ts';
+import { type Grid, gridCells, gridTitle, unitText } from './grid.ts';
+import { numberOf } from './scatter.ts';
+import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.ts';
 
 /**
  * Whether to describe a comparison as a trend. That needs one numeric axis with at least three values and no baseline, and a

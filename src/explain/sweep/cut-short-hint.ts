@@ -3,10 +3,10 @@
  * (analysis/judging/cut-short.ts). A longer run helps only if those requests are late. It does not help if they hang for good.
  */
 
-import { isPodStart } from '../../analysis/judging/cut-short.js';
-import { demandOf } from '../../scenario/demand.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import { sentences } from '../../words/list.js';
+import { isPodStart } from '../../analysis/judging/cut-short.ts';
+import { demandOf } from '../../scenario/demand.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import { sentences } from '../../words/list.ts';
 
 /** @param scenarios those of the runs that had unanswered requests */
 export function cutShortHint(metric: string, scenarios: readonly ResolvedScenario[]): string {

@@ -5,17 +5,17 @@
  * combination of the other varied settings. Each row compares one value with the baseline, in one metric and one cell.
  */
 
-import { outcomeOf } from '../../analysis/judging/comparison.js';
-import { isSignificant, withoutMisleadingInterval } from '../../analysis/statistics/many-comparisons.js';
-import { groupBy } from '../../engine/index.js';
-import type { AxisValues } from '../../report/axis-columns.js';
-import { readableLabel, readableLabels, shortNames } from '../../report/cells.js';
-import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from '../../report/csv.js';
-import { boundText, STAR_NOTE, significantDigitsText, starOf } from '../../report/numbers.js';
-import { type Colors, renderTable } from '../../report/table.js';
-import type { DifferenceRow } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { differenceField, hasMissedFault, hidesDifference, whyIncomparable } from './comparison-words.js';
+import { outcomeOf } from '../../analysis/judging/comparison.ts';
+import { isSignificant, withoutMisleadingInterval } from '../../analysis/statistics/many-comparisons.ts';
+import { groupBy } from '../../engine/index.ts';
+import type { AxisValues } from '../../report/axis-columns.ts';
+import { readableLabel, readableLabels, shortNames } from '../../report/cells.ts';
+import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from '../../report/csv.ts';
+import { boundText, STAR_NOTE, significantDigitsText, starOf } from '../../report/numbers.ts';
+import { type Colors, renderTable } from '../../report/table.ts';
+import type { DifferenceRow } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { differenceField, hasMissedFault, hidesDifference, whyIncomparable } from './comparison-words.ts';
 
 /** The axis of a comparison, and the value that the others are compared with. */
 export interface ComparedWith {

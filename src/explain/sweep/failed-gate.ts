@@ -5,16 +5,16 @@
  * A run is *unchecked* if it does not show whether an assertion holds, for example because it ended during an outage.
  */
 
-import type { Assertion } from '../../analysis/judging/assertions.js';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { judgeCells } from '../../analysis/judging/tolerance.js';
-import { estimateOf } from '../../analysis/statistics/estimate.js';
-import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.js';
-import { isLoadPart, isPreempted, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.js';
-import { sentences } from '../../words/list.js';
-import type { Headline } from '../report/section.js';
-import { assertionAnswer } from './assertion-answer.js';
-import { analysisOf, type SweptScenario } from './swept-scenario.js';
+import type { Assertion } from '../../analysis/judging/assertions.ts';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { judgeCells } from '../../analysis/judging/tolerance.ts';
+import { estimateOf } from '../../analysis/statistics/estimate.ts';
+import { finishingHint, LONGER_RUN_HINT } from '../../report/numbers.ts';
+import { isLoadPart, isPreempted, notInjectedIn, unfinishedIn } from '../../run/measuring/not-injected.ts';
+import { sentences } from '../../words/list.ts';
+import type { Headline } from '../report/section.ts';
+import { assertionAnswer } from './assertion-answer.ts';
+import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 const FULL_DATABASE_NOTE = 'That will not help if the database is still full: it exceeded its quota during the run.';
 

@@ -4,8 +4,8 @@
  * follow false alarms can explain a slow cell.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { counted } from '../../words/number.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { counted } from '../../words/number.ts';
 
 /**
  * For example: "The forecaster raised 48 false alarms in three runs, but did not transfer leadership in those runs."

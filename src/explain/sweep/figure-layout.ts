@@ -4,14 +4,14 @@
  * Each axis gets one *role* in the figure: the x axis, the series (one line or bar per value), or the panels (one plot per value).
  */
 
-import { DELAY_AXIS, findAxis, optionError } from '../../analysis/sweep/baseline.js';
-import type { OwnLabels } from '../../report/figures/figure.js';
-import { SERIES_COLORS } from '../../report/figures/series-names.js';
-import { withMedian } from '../../run/measuring/metric-search.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import type { SweepAxis } from '../../scenario/config.js';
-import { plainAxes, type WordedAxis } from './axis-words.js';
-import { longestNumericAxis } from './grid.js';
+import { DELAY_AXIS, findAxis, optionError } from '../../analysis/sweep/baseline.ts';
+import type { OwnLabels } from '../../report/figures/figure.ts';
+import { SERIES_COLORS } from '../../report/figures/series-names.ts';
+import { withMedian } from '../../run/measuring/metric-search.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import type { SweepAxis } from '../../scenario/config.ts';
+import { plainAxes, type WordedAxis } from './axis-words.ts';
+import { longestNumericAxis } from './grid.ts';
 
 /** The value of `x` that plots a metric, or each member's request rate, over the time of a run. */
 export const TIME = 'time';

@@ -9,14 +9,14 @@
  */
 
 import { greatest, max } from 'd3-array';
-import { groupBy } from '../../engine/index.js';
-import { sharesScale, spansWideRange } from '../../report/figures/axis.js';
-import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/figures/bar-figure.js';
-import { sentences } from '../../words/list.js';
-import { axisTitle, labelOf, type WordedAxis } from './axis-words.js';
-import type { AxisRoles } from './figure-layout.js';
-import { bestCellsOf, type Grid } from './grid.js';
-import { leftOutText, limitPanels, MAX_ROWS, nameBy, type Plotted, type PlottedCell } from './plotted.js';
+import { groupBy } from '../../engine/index.ts';
+import { sharesScale, spansWideRange } from '../../report/figures/axis.ts';
+import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/figures/bar-figure.ts';
+import { sentences } from '../../words/list.ts';
+import { axisTitle, labelOf, type WordedAxis } from './axis-words.ts';
+import type { AxisRoles } from './figure-layout.ts';
+import { bestCellsOf, type Grid } from './grid.ts';
+import { leftOutText, limitPanels, MAX_ROWS, nameBy, type Plotted, type PlottedCell } from './plotted.ts';
 
 export function gridBars(grid: Grid, plotted: Plotted, roles: AxisRoles): CategoryFigureSpec {
   const { title, layout, areRatios } = plotted;

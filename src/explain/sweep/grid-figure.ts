@@ -4,20 +4,20 @@
  * A *grid* is one metric over all cells. Each axis has a *role* in the figure: x axis, series or panels (figure-layout.ts).
  */
 
-import { groupBy } from '../../engine/index.js';
-import { spansWideRange, suitsLogScale } from '../../report/figures/axis.js';
-import type { PaperFigure } from '../../report/figures/figure.js';
-import type { HeatMapSpec } from '../../report/figures/heat-map.js';
-import type { LinePanel } from '../../report/figures/line-figure.js';
-import type { FigureSeries } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { axisTitle, type WordedAxis } from './axis-words.js';
-import { type AxisRoles, axisRoles, isNumeric, MAX_LINES } from './figure-layout.js';
-import type { Grid, GridCell } from './grid.js';
-import { gridBars } from './grid-bars.js';
-import { limitPanels, MAX_PANELS, nameBy, type Plotted, starNoteOf } from './plotted.js';
-import { rankSettings, sampledAxes } from './sample-ranking.js';
-import { dotsOf, marksOf, numberOf } from './scatter.js';
+import { groupBy } from '../../engine/index.ts';
+import { spansWideRange, suitsLogScale } from '../../report/figures/axis.ts';
+import type { PaperFigure } from '../../report/figures/figure.ts';
+import type { HeatMapSpec } from '../../report/figures/heat-map.ts';
+import type { LinePanel } from '../../report/figures/line-figure.ts';
+import type { FigureSeries } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { axisTitle, type WordedAxis } from './axis-words.ts';
+import { type AxisRoles, axisRoles, isNumeric, MAX_LINES } from './figure-layout.ts';
+import type { Grid, GridCell } from './grid.ts';
+import { gridBars } from './grid-bars.ts';
+import { limitPanels, MAX_PANELS, nameBy, type Plotted, starNoteOf } from './plotted.ts';
+import { rankSettings, sampledAxes } from './sample-ranking.ts';
+import { dotsOf, marksOf, numberOf } from './scatter.ts';
 
 /** Every cell of a sweep: lines along an axis of numbers, a heat map, or else bars. Undefined for a single cell. */
 export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefined {

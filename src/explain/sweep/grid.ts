@@ -6,29 +6,29 @@
  */
 
 import { max, min } from 'd3-array';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { omitsUnanswered } from '../../analysis/judging/cut-short.js';
-import { meaningIn } from '../../analysis/judging/metric-meaning.js';
-import { compareRuns } from '../../analysis/judging/paired-runs.js';
-import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.js';
-import { groupBy } from '../../engine/index.js';
-import { censoringText, decimalsFor, groupsText, misleadingMeanText, unitSuffix } from '../../report/numbers.js';
-import { missedFaultsOf } from '../../run/measuring/bounds.js';
-import { settingsOfCell } from '../../scenario/sweep/cell-settings.js';
-import { capital, sentences } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { metricTitle } from '../report/metric-words.js';
-import type { RunList } from '../report/run-list.js';
-import type { SectionCell, SectionRow, SectionTable } from '../report/section.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { omitsUnanswered } from '../../analysis/judging/cut-short.ts';
+import { meaningIn } from '../../analysis/judging/metric-meaning.ts';
+import { compareRuns } from '../../analysis/judging/paired-runs.ts';
+import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.ts';
+import { groupBy } from '../../engine/index.ts';
+import { censoringText, decimalsFor, groupsText, misleadingMeanText, unitSuffix } from '../../report/numbers.ts';
+import { missedFaultsOf } from '../../run/measuring/bounds.ts';
+import { settingsOfCell } from '../../scenario/sweep/cell-settings.ts';
+import { capital, sentences } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { metricTitle } from '../report/metric-words.ts';
+import type { RunList } from '../report/run-list.ts';
+import type { SectionCell, SectionRow, SectionTable } from '../report/section.ts';
 import {
   INCLUDING_FAILED,
   isChangedByFailures,
   SUCCESSFUL_ONLY,
   successfulText,
   titleIn,
-} from '../report/successful-latency.js';
-import { captionOf, describeCell, describeCells, labelOf, type VariedScenario, type WordedAxis } from './axis-words.js';
-import { unansweredNote } from './comparison-words.js';
+} from '../report/successful-latency.ts';
+import { captionOf, describeCell, describeCells, labelOf, type VariedScenario, type WordedAxis } from './axis-words.ts';
+import { unansweredNote } from './comparison-words.ts';
 
 export interface Grid {
   readonly scenario: VariedScenario;

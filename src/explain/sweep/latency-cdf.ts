@@ -7,22 +7,22 @@
  */
 
 import { sum } from 'd3-array';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { groupBy } from '../../engine/index.js';
-import type { AxisColumn } from '../../report/axis-columns.js';
-import type { Table } from '../../report/columns.js';
-import { type CdfPanel, cdfFigure, cdfOf } from '../../report/figures/cdf.js';
-import type { Labelled } from '../../report/figures/figure.js';
-import type { PanelFigureSpec } from '../../report/figures/line-figure.js';
-import { numberText } from '../../report/numbers.js';
-import { type Histogram, type LatencyCounts, pooled, quantileMs } from '../../run/measuring/latency-counts.js';
-import { sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import type { ReportSection } from '../report/section.js';
-import { type CdfRequests, cdfRoles } from './figure-layout.js';
-import { missedFaultsText } from './grid.js';
-import { limitPanels, nameBy } from './plotted.js';
-import { analysisOf, type SweptScenario } from './swept-scenario.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { groupBy } from '../../engine/index.ts';
+import type { AxisColumn } from '../../report/axis-columns.ts';
+import type { Table } from '../../report/columns.ts';
+import { type CdfPanel, cdfFigure, cdfOf } from '../../report/figures/cdf.ts';
+import type { Labelled } from '../../report/figures/figure.ts';
+import type { PanelFigureSpec } from '../../report/figures/line-figure.ts';
+import { numberText } from '../../report/numbers.ts';
+import { type Histogram, type LatencyCounts, pooled, quantileMs } from '../../run/measuring/latency-counts.ts';
+import { sentences } from '../../words/list.ts';
+import { countText } from '../../words/number.ts';
+import type { ReportSection } from '../report/section.ts';
+import { type CdfRequests, cdfRoles } from './figure-layout.ts';
+import { missedFaultsText } from './grid.ts';
+import { limitPanels, nameBy } from './plotted.ts';
+import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 const QUANTITIES: Readonly<Record<CdfRequests, string>> = {
   all: 'etcd request latency',

@@ -5,17 +5,17 @@
  * gives less throughput. Without such an axis, the cells are dots.
  */
 
-import { groupBy } from '../../engine/index.js';
-import type { PanelFigureSpec } from '../../report/figures/line-figure.js';
-import { unitSuffix } from '../../report/numbers.js';
-import type { FigureSeries } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { figureTitle } from '../report/metric-words.js';
-import { axisRoles } from './figure-layout.js';
-import { type Grid, gridCells, gridTitle, unfinishedText, unitOf } from './grid.js';
-import { limitPanels, nameBy, type Plotted, type PlottedCell, starNoteOf } from './plotted.js';
-import { sampledAxes } from './sample-ranking.js';
-import { numberOf } from './scatter.js';
+import { groupBy } from '../../engine/index.ts';
+import type { PanelFigureSpec } from '../../report/figures/line-figure.ts';
+import { unitSuffix } from '../../report/numbers.ts';
+import type { FigureSeries } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { figureTitle } from '../report/metric-words.ts';
+import { axisRoles } from './figure-layout.ts';
+import { type Grid, gridCells, gridTitle, unfinishedText, unitOf } from './grid.ts';
+import { limitPanels, nameBy, type Plotted, type PlottedCell, starNoteOf } from './plotted.ts';
+import { sampledAxes } from './sample-ranking.ts';
+import { numberOf } from './scatter.ts';
 
 /**
  * @param xGrid the sweep's results for the x metric; the second parameter has those for the y metric

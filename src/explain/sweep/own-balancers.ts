@@ -5,16 +5,16 @@
  * The *reference* is the value of an axis that its other values are compared with.
  */
 
-import { balancerAxisOf } from '../../analysis/sweep/baseline.js';
-import { SHIPPED_CHOICES } from '../../scenario/choices.js';
-import { sentences } from '../../words/list.js';
-import { phraseIn } from '../report/successful-latency.js';
-import { labelOf } from './axis-words.js';
-import { comparisonAnswer, undecidedClause } from './comparison-answer.js';
-import { rangeAnswer } from './course-answer.js';
-import { gridTitle } from './grid.js';
-import { compareMetric, comparisonsOf, onlyValue, undecidedRow } from './sweep-comparison.js';
-import { analysisOf, type SweptScenario } from './swept-scenario.js';
+import { balancerAxisOf } from '../../analysis/sweep/baseline.ts';
+import { SHIPPED_CHOICES } from '../../scenario/choices.ts';
+import { sentences } from '../../words/list.ts';
+import { phraseIn } from '../report/successful-latency.ts';
+import { labelOf } from './axis-words.ts';
+import { comparisonAnswer, undecidedClause } from './comparison-answer.ts';
+import { rangeAnswer } from './course-answer.ts';
+import { gridTitle } from './grid.ts';
+import { compareMetric, comparisonsOf, onlyValue, undecidedRow } from './sweep-comparison.ts';
+import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 /** At most this many values get a sentence. The tables have the others. */
 const MAX_SENTENCES = 3;

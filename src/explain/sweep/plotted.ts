@@ -1,13 +1,13 @@
 /* What all figures of a sweep share: the plotted values, the names of cells, and the limits on panels and rows. */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { STAR_NOTE } from '../../report/numbers.js';
-import { valuesOf } from '../../run/measuring/bounds.js';
-import { notInjectedIn, notInjectedText } from '../../run/measuring/not-injected.js';
-import { countText } from '../../words/number.js';
-import { captionOf, delayQuantity, labelOf, type WordedAxis } from './axis-words.js';
-import { type FigureLayout, METRIC } from './figure-layout.js';
-import { type Grid, type GridCell, gridCells, unitOf } from './grid.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { STAR_NOTE } from '../../report/numbers.ts';
+import { valuesOf } from '../../run/measuring/bounds.ts';
+import { notInjectedIn, notInjectedText } from '../../run/measuring/not-injected.ts';
+import { countText } from '../../words/number.ts';
+import { captionOf, delayQuantity, labelOf, type WordedAxis } from './axis-words.ts';
+import { type FigureLayout, METRIC } from './figure-layout.ts';
+import { type Grid, type GridCell, gridCells, unitOf } from './grid.ts';
 
 /** What a figure shows. */
 export interface Plotted {

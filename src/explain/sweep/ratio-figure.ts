@@ -3,18 +3,18 @@
  * robin, on one axis. For a metric of speed, the ratio is the speed-up.
  */
 
-import { meaningIn } from '../../analysis/judging/metric-meaning.js';
-import { compareRuns } from '../../analysis/judging/paired-runs.js';
-import type { SweepBaseline } from '../../analysis/sweep/baseline.js';
-import type { PaperFigure } from '../../report/figures/figure.js';
-import type { Ratio } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { figureTitle, metricTitle } from '../report/metric-words.js';
-import { settingOf } from './axis-words.js';
-import { axisRoles, type FigureLayout } from './figure-layout.js';
-import { type Grid, type GridCell, gridCells, gridTitle, unansweredText, unitOf } from './grid.js';
-import { gridFigure } from './grid-figure.js';
+import { meaningIn } from '../../analysis/judging/metric-meaning.ts';
+import { compareRuns } from '../../analysis/judging/paired-runs.ts';
+import type { SweepBaseline } from '../../analysis/sweep/baseline.ts';
+import type { PaperFigure } from '../../report/figures/figure.ts';
+import type { Ratio } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { figureTitle, metricTitle } from '../report/metric-words.ts';
+import { settingOf } from './axis-words.ts';
+import { axisRoles, type FigureLayout } from './figure-layout.ts';
+import { type Grid, type GridCell, gridCells, gridTitle, unansweredText, unitOf } from './grid.ts';
+import { gridFigure } from './grid-figure.ts';
 
 /** @returns undefined if no cell but the baseline has a ratio */
 export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureLayout): PaperFigure | undefined {

@@ -12,14 +12,14 @@
  */
 
 import { greatest } from 'd3-array';
-import { partialRankCorrelation } from '../../analysis/statistics/partial-correlation.js';
-import { listed, sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import { labelOf, type WordedAxis } from './axis-words.js';
-import type { ComparisonTable } from './comparison-table.js';
-import { isNumeric } from './figure-layout.js';
-import { type Grid, type GridCell, gridCells, gridTitle } from './grid.js';
-import { comparableAxes } from './sweep-focus.js';
+import { partialRankCorrelation } from '../../analysis/statistics/partial-correlation.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { countText } from '../../words/number.ts';
+import { labelOf, type WordedAxis } from './axis-words.ts';
+import type { ComparisonTable } from './comparison-table.ts';
+import { isNumeric } from './figure-layout.ts';
+import { type Grid, type GridCell, gridCells, gridTitle } from './grid.ts';
+import { comparableAxes } from './sweep-focus.ts';
 
 export interface RankedSetting {
   readonly axis: WordedAxis;

@@ -1,8 +1,8 @@
 /* Turns the cells of a sweep into chart points. `along` is the numeric axis used as x. */
 
-import { groupBy } from '../../engine/index.js';
-import type { FigureSeries } from '../../run/result.js';
-import type { WordedAxis } from './axis-words.js';
+import { groupBy } from '../../engine/index.ts';
+import type { FigureSeries } from '../../run/result.ts';
+import type { WordedAxis } from './axis-words.ts';
 
 /** A value of the metric, and the cell that it belongs to. */
 interface CellValue {

@@ -8,22 +8,22 @@
  */
 
 import { greatest } from 'd3-array';
-import { omitsUnanswered } from '../../analysis/judging/cut-short.js';
-import { harmClassOf, harmMetricsOf, isMaterial } from '../../analysis/judging/harm.js';
-import { balancerAxisOf } from '../../analysis/sweep/baseline.js';
-import { finishingHint, meansText, meanText } from '../../report/numbers.js';
-import { listed, sentences } from '../../words/list.js';
-import { metricPhrase, yardstickOf } from '../report/metric-words.js';
-import type { Headline } from '../report/section.js';
-import { phraseIn } from '../report/successful-latency.js';
-import { assertionAnswer } from './assertion-answer.js';
-import { describeCell, scenarioIn } from './axis-words.js';
-import { kubernetesNotes } from './cell-notes.js';
-import { comparisonAnswer, type ResultSentences, replicationsText } from './comparison-answer.js';
-import { leaderNote, namedCellsOf, oneEndpointNote, phaseNote } from './condition-notes.js';
-import { isTrend, rangeAnswer, trendAnswer } from './course-answer.js';
-import { cutShortHint } from './cut-short-hint.js';
-import { falseAlarmsText } from './false-alarms.js';
+import { omitsUnanswered } from '../../analysis/judging/cut-short.ts';
+import { harmClassOf, harmMetricsOf, isMaterial } from '../../analysis/judging/harm.ts';
+import { balancerAxisOf } from '../../analysis/sweep/baseline.ts';
+import { finishingHint, meansText, meanText } from '../../report/numbers.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { metricPhrase, yardstickOf } from '../report/metric-words.ts';
+import type { Headline } from '../report/section.ts';
+import { phraseIn } from '../report/successful-latency.ts';
+import { assertionAnswer } from './assertion-answer.ts';
+import { describeCell, scenarioIn } from './axis-words.ts';
+import { kubernetesNotes } from './cell-notes.ts';
+import { comparisonAnswer, type ResultSentences, replicationsText } from './comparison-answer.ts';
+import { leaderNote, namedCellsOf, oneEndpointNote, phaseNote } from './condition-notes.ts';
+import { isTrend, rangeAnswer, trendAnswer } from './course-answer.ts';
+import { cutShortHint } from './cut-short-hint.ts';
+import { falseAlarmsText } from './false-alarms.ts';
 import {
   type Grid,
   gridCells,
@@ -32,12 +32,12 @@ import {
   unansweredText,
   unfinishedText,
   unitText,
-} from './grid.js';
-import { ownBalancerTexts } from './own-balancers.js';
-import { rankingText, rankSettings } from './sample-ranking.js';
-import { comparisonsOf, meansOf, otherAxisEffect, type SweepComparison, undecidedRow } from './sweep-comparison.js';
-import type { Focus } from './sweep-focus.js';
-import { analysisOf, type SweptScenario } from './swept-scenario.js';
+} from './grid.ts';
+import { ownBalancerTexts } from './own-balancers.ts';
+import { rankingText, rankSettings } from './sample-ranking.ts';
+import { comparisonsOf, meansOf, otherAxisEffect, type SweepComparison, undecidedRow } from './sweep-comparison.ts';
+import type { Focus } from './sweep-focus.ts';
+import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 /** Its `reason` is the rest of the summary followed by the caveats. A terminal prints the tables between the two. */
 interface SweepAnswer extends Headline {

@@ -21,13 +21,13 @@ import {
   type Obstacle,
   type Outcome,
   relativeDifference,
-} from '../../analysis/judging/comparison.js';
-import { harmMetricsOf, isLarge, LATENCIES, rankOf } from '../../analysis/judging/harm.js';
-import { meaningIn } from '../../analysis/judging/metric-meaning.js';
-import { groupBy } from '../../engine/index.js';
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import type { Censoring } from '../../run/result.js';
-import type { WordedAxis } from './axis-words.js';
+} from '../../analysis/judging/comparison.ts';
+import { harmMetricsOf, isLarge, LATENCIES, rankOf } from '../../analysis/judging/harm.ts';
+import { meaningIn } from '../../analysis/judging/metric-meaning.ts';
+import { groupBy } from '../../engine/index.ts';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import type { Censoring } from '../../run/result.ts';
+import type { WordedAxis } from './axis-words.ts';
 import {
   type FactorKind,
   factorOf,
@@ -35,9 +35,9 @@ import {
   hidesDifference,
   isNotable,
   resultText,
-} from './comparison-words.js';
-import { type Grid, unitOf } from './grid.js';
-import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
+} from './comparison-words.ts';
+import { type Grid, unitOf } from './grid.ts';
+import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.ts';
 
 export interface SweepComparison {
   readonly grid: Grid;

@@ -10,22 +10,22 @@
  */
 
 import { greatest, sort } from 'd3-array';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { conclusionOf, costsOf, type Pair } from '../../analysis/judging/conclusion.js';
-import { CHANCE_COUNT, harmMetricsOf, isDecisive, LATENCIES, rankOf } from '../../analysis/judging/harm.js';
-import { meaningIn } from '../../analysis/judging/metric-meaning.js';
-import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.js';
-import { levelAcrossMetrics, withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.js';
-import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.js';
-import { pairedDifferences } from '../../analysis/sweep/paired-differences.js';
-import { groupBy } from '../../engine/index.js';
-import type { Cell } from '../../report/cells.js';
-import { valuesOf } from '../../report/cells.js';
-import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
-import { GOALS, hasLowerBound, headlinesOf, inReadingOrder } from '../../run/measuring/metrics.js';
-import { mean } from '../../run/statistics/statistics.js';
-import type { SweepAxis } from '../../scenario/config.js';
-import { pathsSetBy } from '../../scenario/sweep/cases.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { conclusionOf, costsOf, type Pair } from '../../analysis/judging/conclusion.ts';
+import { CHANCE_COUNT, harmMetricsOf, isDecisive, LATENCIES, rankOf } from '../../analysis/judging/harm.ts';
+import { meaningIn } from '../../analysis/judging/metric-meaning.ts';
+import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.ts';
+import { levelAcrossMetrics, withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.ts';
+import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
+import { pairedDifferences } from '../../analysis/sweep/paired-differences.ts';
+import { groupBy } from '../../engine/index.ts';
+import type { Cell } from '../../report/cells.ts';
+import { valuesOf } from '../../report/cells.ts';
+import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.ts';
+import { GOALS, hasLowerBound, headlinesOf, inReadingOrder } from '../../run/measuring/metrics.ts';
+import { mean } from '../../run/statistics/statistics.ts';
+import type { SweepAxis } from '../../scenario/config.ts';
+import { pathsSetBy } from '../../scenario/sweep/cases.ts';
 
 /** A finished sweep, and what its user has chosen. */
 export interface FinishedSweep {

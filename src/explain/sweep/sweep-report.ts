@@ -5,18 +5,18 @@
  * A *grid* is one metric over all cells.
  */
 
-import { failedRuns } from '../../analysis/judging/judgement.js';
-import type { Labelled, PaperFigure } from '../../report/figures/figure.js';
-import { meansText } from '../../report/numbers.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import type { ReportOfCommand } from '../report/document.js';
-import { figureTitle, metricPhrase } from '../report/metric-words.js';
-import { RunList } from '../report/run-list.js';
-import type { ReportSection, SectionCell } from '../report/section.js';
-import { phraseIn } from '../report/successful-latency.js';
-import { breakdownFigure, isStacked } from './breakdown-figure.js';
-import { type ComparisonTable, comparisonTable, differencesTable } from './comparison-table.js';
-import { METRIC, TIME } from './figure-layout.js';
+import { failedRuns } from '../../analysis/judging/judgement.ts';
+import type { Labelled, PaperFigure } from '../../report/figures/figure.ts';
+import { meansText } from '../../report/numbers.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import type { ReportOfCommand } from '../report/document.ts';
+import { figureTitle, metricPhrase } from '../report/metric-words.ts';
+import { RunList } from '../report/run-list.ts';
+import type { ReportSection, SectionCell } from '../report/section.ts';
+import { phraseIn } from '../report/successful-latency.ts';
+import { breakdownFigure, isStacked } from './breakdown-figure.ts';
+import { type ComparisonTable, comparisonTable, differencesTable } from './comparison-table.ts';
+import { METRIC, TIME } from './figure-layout.ts';
 import {
   type Grid,
   gridCells,
@@ -26,18 +26,18 @@ import {
   unfinishedText,
   unitOf,
   unitText,
-} from './grid.js';
-import { gridFigure } from './grid-figure.js';
-import { sweepCdfSections } from './latency-cdf.js';
-import { metricFigure } from './metric-figure.js';
-import { plottedCells } from './plotted.js';
-import { ratioFigure } from './ratio-figure.js';
-import { rankingTables } from './sample-ranking.js';
-import { sweepAnswer } from './sweep-answer.js';
-import { comparisonsOf } from './sweep-comparison.js';
-import type { Focus } from './sweep-focus.js';
-import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
-import { metricTimeFigure, timeFigure } from './time-figure.js';
+} from './grid.ts';
+import { gridFigure } from './grid-figure.ts';
+import { sweepCdfSections } from './latency-cdf.ts';
+import { metricFigure } from './metric-figure.ts';
+import { plottedCells } from './plotted.ts';
+import { ratioFigure } from './ratio-figure.ts';
+import { rankingTables } from './sample-ranking.ts';
+import { sweepAnswer } from './sweep-answer.ts';
+import { comparisonsOf } from './sweep-comparison.ts';
+import type { Focus } from './sweep-focus.ts';
+import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.ts';
+import { metricTimeFigure, timeFigure } from './time-figure.ts';
 
 /** Each sweep as a question, its answer, a figure and a table whose values open as runs. */
 export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfCommand {

@@ -1,15 +1,15 @@
 /* A finished sweep with the user's reporting options, and the analysis that its summary, tables and figures share. */
 
-import type { Assertion } from '../../analysis/judging/assertions.js';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { findBaseline, type SweepBaseline } from '../../analysis/sweep/baseline.js';
-import { readableUnit } from '../../words/number.js';
-import type { ReportSection } from '../report/section.js';
-import { assertedMetric } from './assertion-answer.js';
-import { releaseOf, type VariedScenario, type WordedAxis, wordsOf } from './axis-words.js';
-import type { FigureLayout } from './figure-layout.js';
-import { type Grid, longestNumericAxis, unitOf } from './grid.js';
-import { type FinishedSweep, type Focus, focusOf } from './sweep-focus.js';
+import type { Assertion } from '../../analysis/judging/assertions.ts';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { findBaseline, type SweepBaseline } from '../../analysis/sweep/baseline.ts';
+import { readableUnit } from '../../words/number.ts';
+import type { ReportSection } from '../report/section.ts';
+import { assertedMetric } from './assertion-answer.ts';
+import { releaseOf, type VariedScenario, type WordedAxis, wordsOf } from './axis-words.ts';
+import type { FigureLayout } from './figure-layout.ts';
+import { type Grid, longestNumericAxis, unitOf } from './grid.ts';
+import { type FinishedSweep, type Focus, focusOf } from './sweep-focus.ts';
 
 /** A finished sweep, with the choices of how to report it. */
 export interface SweptScenario

@@ -13,18 +13,18 @@
  */
 
 import { max } from 'd3-array';
-import type { AxisComparison } from '../../analysis/judging/comparison.js';
-import type { Estimate } from '../../analysis/statistics/estimate.js';
-import { groupBy } from '../../engine/index.js';
-import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
-import { countText } from '../../words/number.js';
-import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from '../report/successful-latency.js';
-import { captionOf, labelOf, settingOf } from './axis-words.js';
-import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH, resultFields } from './comparison-table.js';
-import { factorOf, hidesDifference, isNotable, resultText } from './comparison-words.js';
-import { gridTitle, unitText } from './grid.js';
-import { nameBy } from './plotted.js';
-import { meansOf, quotedRows, type ShownMean, type SweepComparison } from './sweep-comparison.js';
+import type { AxisComparison } from '../../analysis/judging/comparison.ts';
+import type { Estimate } from '../../analysis/statistics/estimate.ts';
+import { groupBy } from '../../engine/index.ts';
+import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.ts';
+import { countText } from '../../words/number.ts';
+import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from '../report/successful-latency.ts';
+import { captionOf, labelOf, settingOf } from './axis-words.ts';
+import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH, resultFields } from './comparison-table.ts';
+import { factorOf, hidesDifference, isNotable, resultText } from './comparison-words.ts';
+import { gridTitle, unitText } from './grid.ts';
+import { nameBy } from './plotted.ts';
+import { meansOf, quotedRows, type ShownMean, type SweepComparison } from './sweep-comparison.ts';
 
 /** A grid with more compared cells has its values side by side. */
 const MAX_LISTED_CELLS = 8;

@@ -5,21 +5,21 @@
  * An asterisk marks a run in which a planned fault was not injected.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { groupBy } from '../../engine/index.js';
-import { spansWideRange } from '../../report/figures/axis.js';
-import type { LinePanel, PanelFigureSpec } from '../../report/figures/line-figure.js';
-import { missedFaultsOf } from '../../run/measuring/bounds.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import { pointsOf } from '../../run/measuring/outcomes.js';
-import { pathsSetBy } from '../../scenario/sweep/cases.js';
-import { sentences } from '../../words/list.js';
-import { figureTitle } from '../report/metric-words.js';
-import { titleIn } from '../report/successful-latency.js';
-import { cdfRoles, type FigureLayout } from './figure-layout.js';
-import type { Grid } from './grid.js';
-import { unansweredText } from './latency-cdf.js';
-import { limitPanels, nameBy, starNoteOf } from './plotted.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { groupBy } from '../../engine/index.ts';
+import { spansWideRange } from '../../report/figures/axis.ts';
+import type { LinePanel, PanelFigureSpec } from '../../report/figures/line-figure.ts';
+import { missedFaultsOf } from '../../run/measuring/bounds.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import { pointsOf } from '../../run/measuring/outcomes.ts';
+import { pathsSetBy } from '../../scenario/sweep/cases.ts';
+import { sentences } from '../../words/list.ts';
+import { figureTitle } from '../report/metric-words.ts';
+import { titleIn } from '../report/successful-latency.ts';
+import { cdfRoles, type FigureLayout } from './figure-layout.ts';
+import type { Grid } from './grid.ts';
+import { unansweredText } from './latency-cdf.ts';
+import { limitPanels, nameBy, starNoteOf } from './plotted.ts';
 
 const TITLE = 'Requests per second';
 

@@ -4,13 +4,13 @@
  * with the same random numbers, and shows the one that makes the largest difference.
  */
 
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { metricPhrase } from '../report/metric-words.js';
-import type { Edit } from '../sentence/edit.js';
-import type { VerdictMetric } from './answer.js';
-import { intervalText, meanTexts, type PairedResult } from './paired-result.js';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { metricPhrase } from '../report/metric-words.ts';
+import type { Edit } from '../sentence/edit.ts';
+import type { VerdictMetric } from './answer.ts';
+import { intervalText, meanTexts, type PairedResult } from './paired-result.ts';
 
 /** The same scenario with one thing changed. */
 export interface Alternative {

@@ -1,5 +1,5 @@
-import type { RunSummary } from '../../run/summary/summary.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
+import type { RunSummary } from '../../run/summary/summary.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
 
 /** The summary of a run, in words. */
 export interface Verdict {

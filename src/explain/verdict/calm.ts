@@ -7,12 +7,12 @@
  */
 
 import { max, sum } from 'd3-array';
-import { leadershipsOf } from '../../run/measuring/leaderships.js';
-import type { RunSummary } from '../../run/summary/summary.js';
-import { durationText } from '../../words/duration.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { counted, countText, countWord, roughSize } from '../../words/number.js';
-import type { SummarizedRun, Verdict } from './answer.js';
+import { leadershipsOf } from '../../run/measuring/leaderships.ts';
+import type { RunSummary } from '../../run/summary/summary.ts';
+import { durationText } from '../../words/duration.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import { counted, countText, countWord, roughSize } from '../../words/number.ts';
+import type { SummarizedRun, Verdict } from './answer.ts';
 
 export function calmVerdict(run: SummarizedRun): Verdict {
   return run.summary.isApi ? kubernetesVerdict(run) : (speedVerdict(run) ?? quietVerdict(run));

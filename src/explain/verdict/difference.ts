@@ -3,18 +3,18 @@
  * pair of runs, so it says what was observed. paired-result.ts has the result of several pairs.
  */
 
-import { isCutShort } from '../../analysis/judging/cut-short.js';
-import { exactValue } from '../../run/measuring/bounds.js';
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { declarationOf, GOALS } from '../../run/measuring/metrics.js';
-import { countedIn } from '../../run/recording/counted.js';
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { countText, countWord } from '../../words/number.js';
-import { metricPhrase, metricTitle } from '../report/metric-words.js';
-import type { Verdict, VerdictMetric } from './answer.js';
-import { metricText } from './key-metrics.js';
-import { type JudgedRun, verdictOf } from './verdict.js';
+import { isCutShort } from '../../analysis/judging/cut-short.ts';
+import { exactValue } from '../../run/measuring/bounds.ts';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { declarationOf, GOALS } from '../../run/measuring/metrics.ts';
+import { countedIn } from '../../run/recording/counted.ts';
+import { durationText } from '../../words/duration.ts';
+import { capital } from '../../words/list.ts';
+import { countText, countWord } from '../../words/number.ts';
+import { metricPhrase, metricTitle } from '../report/metric-words.ts';
+import type { Verdict, VerdictMetric } from './answer.ts';
+import { metricText } from './key-metrics.ts';
+import { type JudgedRun, verdictOf } from './verdict.ts';
 
 /** Smaller differences are not worth a sentence. */
 const MIN_CHANGE_RATIO = 0.03;

@@ -1,10 +1,10 @@
 /* Chooses and formats the few metrics that the playground shows below a run's verdict. */
 
-import { boundText } from '../../report/numbers.js';
-import { leaderChangesSinceStart } from '../../run/measuring/meters/leader-changes.js';
-import type { RunResult } from '../../run/result.js';
-import { durationText } from '../../words/duration.js';
-import { countText } from '../../words/number.js';
+import { boundText } from '../../report/numbers.ts';
+import { leaderChangesSinceStart } from '../../run/measuring/meters/leader-changes.ts';
+import type { RunResult } from '../../run/result.ts';
+import { durationText } from '../../words/duration.ts';
+import { countText } from '../../words/number.ts';
 
 /** A metric that is shown below the verdict. */
 export interface KeyMetric {

@@ -1,7 +1,7 @@
 /* Describes a *lasting change*: after a fault, the mean latency settles at a different level than before. */
 
-import type { LastingChange } from '../../run/impact/lasting-change.js';
-import { durationText } from '../../words/duration.js';
+import type { LastingChange } from '../../run/impact/lasting-change.ts';
+import { durationText } from '../../words/duration.ts';
 
 /** `The change is permanent: mean latency rises from 18 ms to 172 ms.` */
 export function lastingChangeText(change: (LastingChange & { readonly isPollPending?: boolean }) | undefined): string {

@@ -8,13 +8,13 @@
  * Example: with a mean of 100 s, differences of -20 ± 5 s and of -1 ± 1.5 s are decided, and one of -20 ± 25 s is not.
  */
 
-import { compareValues, type Outcome } from '../../analysis/judging/comparison.js';
-import { significantDigitsText } from '../../report/numbers.js';
-import { declarationOf } from '../../run/measuring/metrics.js';
-import type { PairedComparison } from '../../run/result.js';
-import { countedInDigits } from '../../words/number.js';
-import { differenceField, resultText } from '../sweep/comparison-words.js';
-import type { VerdictMetric } from './answer.js';
+import { compareValues, type Outcome } from '../../analysis/judging/comparison.ts';
+import { significantDigitsText } from '../../report/numbers.ts';
+import { declarationOf } from '../../run/measuring/metrics.ts';
+import type { PairedComparison } from '../../run/result.ts';
+import { countedInDigits } from '../../words/number.ts';
+import { differenceField, resultText } from '../sweep/comparison-words.ts';
+import type { VerdictMetric } from './answer.ts';
 
 /** An interval within this share of the reference's mean needs no more runs. */
 const NARROW_RATIO = 0.03;

@@ -1,6 +1,6 @@
-import { durationRange, durationText } from '../../words/duration.js';
-import { counted, countText, countWord } from '../../words/number.js';
-import type { VerdictMetric } from './answer.js';
+import { durationRange, durationText } from '../../words/duration.ts';
+import { counted, countText, countWord } from '../../words/number.ts';
+import type { VerdictMetric } from './answer.ts';
 
 /**
  * The range of a metric over several runs of one scenario: `1.1 to 2.0 s in twenty runs`.

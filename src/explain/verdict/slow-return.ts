@@ -7,12 +7,12 @@
  */
 
 import { max } from 'd3-array';
-import type { Damage, DamageKind } from '../../analysis/judging/experiments/damage.js';
-import { ETCD_RELEASES, fullVersionOf, timesOutStreamReads } from '../../model/etcd/release.js';
-import type { FaultEffect } from '../../model/faults/index.js';
-import { faultSpans } from '../../run/recording/fault-spans.js';
-import { durationText } from '../../words/duration.js';
-import type { SummarizedRun } from './answer.js';
+import type { Damage, DamageKind } from '../../analysis/judging/experiments/damage.ts';
+import { ETCD_RELEASES, fullVersionOf, timesOutStreamReads } from '../../model/etcd/release.ts';
+import type { FaultEffect } from '../../model/faults/index.ts';
+import { faultSpans } from '../../run/recording/fault-spans.ts';
+import { durationText } from '../../words/duration.ts';
+import type { SummarizedRun } from './answer.ts';
 
 const DROPS_PEER_PACKETS: readonly FaultEffect[] = ['no-peers', 'no-network', 'no-link'];
 const AFFECTS_REQUESTS: readonly DamageKind[] = ['outage', 'failed'];

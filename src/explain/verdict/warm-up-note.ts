@@ -7,9 +7,9 @@
  */
 
 import { sum } from 'd3-array';
-import { type Damage, slicesIn } from '../../analysis/judging/experiments/damage.js';
-import { requestsIn, slowIn } from '../../run/summary/slices.js';
-import type { RunSummary } from '../../run/summary/summary.js';
+import { type Damage, slicesIn } from '../../analysis/judging/experiments/damage.ts';
+import { requestsIn, slowIn } from '../../run/summary/slices.ts';
+import type { RunSummary } from '../../run/summary/summary.ts';
 
 /** The sentence for a verdict that describes these damages; empty if its counts agree with the metrics. */
 export function warmUpText(run: RunSummary, damages: readonly Damage[]): string {

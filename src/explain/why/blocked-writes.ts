@@ -6,11 +6,11 @@
  */
 
 import { min } from 'd3-array';
-import { disablesMember } from '../../model/faults/index.js';
-import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
-import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { countWord } from '../../words/number.js';
+import { disablesMember } from '../../model/faults/index.ts';
+import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.ts';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
+import { countWord } from '../../words/number.ts';
 
 /** What etcd answers to writes while its alarm NOSPACE is raised. */
 export const NO_SPACE = /database space exceeded/;

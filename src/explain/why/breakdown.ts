@@ -1,8 +1,8 @@
 /* Labels and table rows for the *breakdown* of a control plane's start-up time (the metric `total`) along its critical path. */
 
-import { RUN_METRICS } from '../../run/measuring/metrics.js';
-import type { RunResult } from '../../run/result.js';
-import { counted } from '../../words/number.js';
+import { RUN_METRICS } from '../../run/measuring/metrics.ts';
+import type { RunResult } from '../../run/result.ts';
+import { counted } from '../../words/number.ts';
 
 /** The parts in the order of a request's path, and last the time in which no request is awaited. */
 export const BREAKDOWN_TITLES: Readonly<Record<string, string>> = Object.fromEntries(

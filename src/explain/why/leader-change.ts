@@ -1,11 +1,11 @@
 /* Explains a leader change in a recorded run. The recording's `moments` are its notable events, such as campaigns and faults. */
 
-import { faultSpans } from '../../run/recording/fault-spans.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { durationText } from '../../words/duration.js';
-import { wordsOfFault } from '../words/fault-words.js';
-import { Silences } from './silence.js';
-import type { NarratedEvent } from './story.js';
+import { faultSpans } from '../../run/recording/fault-spans.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { durationText } from '../../words/duration.ts';
+import { wordsOfFault } from '../words/fault-words.ts';
+import { Silences } from './silence.ts';
+import type { NarratedEvent } from './story.ts';
 
 /** Why another member leads, as a short chain of causes. */
 export interface LeaderChange {

@@ -1,5 +1,5 @@
-import type { RequestKind } from '../../model/api/request.js';
-import type { Recording } from '../../run/recording/recording.js';
+import type { RequestKind } from '../../model/api/request.ts';
+import type { Recording } from '../../run/recording/recording.ts';
 
 /** A recording stores a range request as a `read` or a `stale read`. */
 type RecordedKind = Exclude<RequestKind, 'range'> | 'read' | 'stale read';

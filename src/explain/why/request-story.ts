@@ -5,16 +5,16 @@
  */
 
 import { greatest, groups, rollup, sum } from 'd3-array';
-import type { Attempt } from '../../run/recording/attempts.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { durationText } from '../../words/duration.js';
-import { sentences } from '../../words/list.js';
-import * as say from '../words/why-words.js';
-import { nounOfRequest } from './request-noun.js';
-import { isThroughLeader, type Route, type UsualRun } from './routes.js';
-import { isLost, type Wait } from './wait-chain.js';
-import { messageNoun, waitText } from './wait-text.js';
-import { followAttempts } from './waits.js';
+import type { Attempt } from '../../run/recording/attempts.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { durationText } from '../../words/duration.ts';
+import { sentences } from '../../words/list.ts';
+import * as say from '../words/why-words.ts';
+import { nounOfRequest } from './request-noun.ts';
+import { isThroughLeader, type Route, type UsualRun } from './routes.ts';
+import { isLost, type Wait } from './wait-chain.ts';
+import { messageNoun, waitText } from './wait-text.ts';
+import { followAttempts } from './waits.ts';
 
 /** One line of a waterfall: all waits of an attempt for the same thing. */
 export interface WaitRow {

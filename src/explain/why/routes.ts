@@ -5,9 +5,9 @@
  * step never happened.
  */
 
-import { countedIn } from '../../run/recording/counted.js';
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
+import { countedIn } from '../../run/recording/counted.ts';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
 
 /** All successful calls of one kind that took the same way: through the leader, or through a follower. */
 export interface Route {

@@ -3,12 +3,12 @@
  * members, or the leader was down. `recording.disks` is a table of columns, with one row per disk write.
  */
 
-import { disablesMember } from '../../model/faults/index.js';
-import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { durationText } from '../../words/duration.js';
-import { wordsOfFault } from '../words/fault-words.js';
+import { disablesMember } from '../../model/faults/index.ts';
+import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.ts';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
+import { durationText } from '../../words/duration.ts';
+import { wordsOfFault } from '../words/fault-words.ts';
 
 /** A member that heard nothing from its leader. */
 export interface Silence {

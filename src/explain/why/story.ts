@@ -6,15 +6,15 @@
  * leader changed. All of them read only the recording (run/recording/), and never run the scenario again.
  */
 
-import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
-import { type Moment, type Recording, ROLES, type Role } from '../../run/recording/recording.js';
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { wordsOfFault } from '../words/fault-words.js';
-import { campaignText, momentText } from '../words/moment-text.js';
-import { firstRefusalUs, stuckWritesOf } from './blocked-writes.js';
-import { Silences } from './silence.js';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.ts';
+import { type Moment, type Recording, ROLES, type Role } from '../../run/recording/recording.ts';
+import { durationText } from '../../words/duration.ts';
+import { capital } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { wordsOfFault } from '../words/fault-words.ts';
+import { campaignText, momentText } from '../words/moment-text.ts';
+import { firstRefusalUs, stuckWritesOf } from './blocked-writes.ts';
+import { Silences } from './silence.ts';
 
 /** An event of a run in plain words, with its cause. */
 export interface NarratedEvent {

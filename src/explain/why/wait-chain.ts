@@ -6,9 +6,9 @@
  * `recording.messages`, and the time of something that never happened is NaN.
  */
 
-import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
-import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
-import { type ChangeSeries, type Recording, ROLES } from '../../run/recording/recording.js';
+import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.ts';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.ts';
+import { type ChangeSeries, type Recording, ROLES } from '../../run/recording/recording.ts';
 
 export type WaitName =
   /** The client has no usable connection, or pauses before its next attempt. */

@@ -1,10 +1,10 @@
 /* Names what a request waited for, as a noun phrase that serves both as a label and after "It waited 15 ms for". */
 
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { listed } from '../../words/list.js';
-import { wordsOfFault } from '../words/fault-words.js';
-import { isLost, type Wait } from './wait-chain.js';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
+import { listed } from '../../words/list.ts';
+import { wordsOfFault } from '../words/fault-words.ts';
+import { isLost, type Wait } from './wait-chain.ts';
 
 const MESSAGE_NOUNS: Readonly<Record<string, string>> = {
   MsgProp: 'proposal',

@@ -10,11 +10,11 @@
  */
 
 import { min } from 'd3-array';
-import { type Attempt, attemptsOf } from '../../run/recording/attempts.js';
-import { reachedUs, valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { votersAt } from './blocked-writes.js';
-import { firstMessage, lastMessage, stepsOf, type Wait, WaitChain } from './wait-chain.js';
+import { type Attempt, attemptsOf } from '../../run/recording/attempts.ts';
+import { reachedUs, valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
+import { votersAt } from './blocked-writes.ts';
+import { firstMessage, lastMessage, stepsOf, type Wait, WaitChain } from './wait-chain.ts';
 
 /** An attempt, with its share of the request's latency. */
 export interface FollowedAttempt {

@@ -1,7 +1,7 @@
-import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.js';
-import { partition } from '../../model/faults/partition.js';
-import { zoneText } from '../../run/measuring/timeline.js';
-import { listed } from '../../words/list.js';
+import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.ts';
+import { partition } from '../../model/faults/partition.ts';
+import { zoneText } from '../../run/measuring/timeline.ts';
+import { listed } from '../../words/list.ts';
 
 /** The fields of an injected fault that are needed to describe it. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> &

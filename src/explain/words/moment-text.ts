@@ -5,14 +5,14 @@
  * fault-words.ts names faults, damage-words.ts what users suffered, and step-text.ts the steps of a schedule of `check`.
  */
 
-import type { Injection } from '../../model/faults/index.js';
-import { leaseLostNote } from '../../model/workload/notes.js';
-import { isBrokenOff } from '../../run/measuring/not-injected.js';
-import { miscountText } from '../../run/measuring/timeline.js';
-import type { Moment } from '../../run/recording/recording.js';
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { wordsOfFault } from './fault-words.js';
+import type { Injection } from '../../model/faults/index.ts';
+import { leaseLostNote } from '../../model/workload/notes.ts';
+import { isBrokenOff } from '../../run/measuring/not-injected.ts';
+import { miscountText } from '../../run/measuring/timeline.ts';
+import type { Moment } from '../../run/recording/recording.ts';
+import { durationText } from '../../words/duration.ts';
+import { capital } from '../../words/list.ts';
+import { wordsOfFault } from './fault-words.ts';
 
 /** Sentences for the milestones of a control plane's start-up. Other milestones are shown with their own text. */
 const MILESTONES: Readonly<Record<string, string>> = {

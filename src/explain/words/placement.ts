@@ -1,6 +1,6 @@
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { apiserverHosts, siteOfZone, zonesOf } from '../../scenario/placement.js';
-import { listed } from '../../words/list.js';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { apiserverHosts, siteOfZone, zonesOf } from '../../scenario/placement.ts';
+import { listed } from '../../words/list.ts';
 
 /**
  * Where members and API servers are: `zone cloud: w; zone dc1: a1, a2 and API server 1; zone dc2: b1, b2 and API server 2`.

@@ -1,5 +1,5 @@
-import type { Span } from '../../run/summary/summary.js';
-import { clockText } from '../../words/duration.js';
+import type { Span } from '../../run/summary/summary.ts';
+import { clockText } from '../../words/duration.ts';
 
 /** `from 5 to 15 s`, or `at 5 s` for a very short span. */
 export function spanText({ fromUs, toUs }: Span): string {

@@ -1,14 +1,14 @@
 /* Describes the steps of a schedule of `etcdsim check`: its client calls and faults. */
 
-import { optionValues } from '../../engine/index.js';
-import { effectOf, faults } from '../../model/faults/index.js';
-import type { Counterexample } from '../../search/counterexample.js';
-import { describeCalls } from '../../search/members/call.js';
-import type { ClientOperation, ClientStep, FaultStep } from '../../search/members/schedule.js';
-import type { StepText } from '../../search/step-folding.js';
-import { type StepWording, timedSteps } from '../../search/step-times.js';
-import { capital } from '../../words/list.js';
-import { wordsOfFault } from './fault-words.js';
+import { optionValues } from '../../engine/index.ts';
+import { effectOf, faults } from '../../model/faults/index.ts';
+import type { Counterexample } from '../../search/counterexample.ts';
+import { describeCalls } from '../../search/members/call.ts';
+import type { ClientOperation, ClientStep, FaultStep } from '../../search/members/schedule.ts';
+import type { StepText } from '../../search/step-folding.ts';
+import { type StepWording, timedSteps } from '../../search/step-times.ts';
+import { capital } from '../../words/list.ts';
+import { wordsOfFault } from './fault-words.ts';
 
 const CALLS: Readonly<Record<ClientOperation, string>> = {
   calls: 'calls {calls}',

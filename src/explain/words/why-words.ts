@@ -1,7 +1,7 @@
 /* Sentence templates that say what a request ("it") waited for. */
 
-import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
+import { durationText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
 
 export type RequestState = 'answered' | 'failed' | 'waiting';
 

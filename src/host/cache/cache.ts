@@ -8,9 +8,9 @@
 
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { readSize } from '../../engine/options/units.js';
-import { type CacheKey, keyOf } from './key.js';
-import { readEntry, type Store, writeEntry } from './store.js';
+import { readSize } from '../../engine/options/units.ts';
+import { type CacheKey, keyOf } from './key.ts';
+import { readEntry, type Store, writeEntry } from './store.ts';
 
 /** The results of earlier runs. Plain data, which is sent to threads. */
 export interface Cache extends Store {

@@ -10,11 +10,11 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type NamedOptions, optionValues, type WrittenOptions } from '../../engine/index.js';
-import { type Choices, type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import { programFingerprint } from '../files/fingerprints.js';
-import type { Input, PlugInIdentity } from '../files/identity.js';
-import { modelOf } from '../files/models.js';
+import { type NamedOptions, optionValues, type WrittenOptions } from '../../engine/index.ts';
+import { type Choices, type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.ts';
+import { programFingerprint } from '../files/fingerprints.ts';
+import type { Input, PlugInIdentity } from '../files/identity.ts';
+import { modelOf } from '../files/models.ts';
 
 /** Every input that determines a run's result, apart from the program. */
 export interface CacheKey {

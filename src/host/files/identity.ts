@@ -5,7 +5,7 @@
  * can be moved. Cache keys are made of these parts, and so is the journal from which an interrupted sweep resumes.
  */
 
-import { fingerprint } from './fingerprints.js';
+import { fingerprint } from './fingerprints.ts';
 
 /** A file that a run uses. */
 export interface Input {

@@ -5,14 +5,14 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { optionValues } from '../../engine/index.js';
-import { FORECASTER_OPTIONS, pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
-import type { Classifier } from '../../model/forecast/classifier.js';
-import { BadModel } from '../../model/forecast/model-node.js';
-import { readModel } from '../../model/forecast/read-model.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { fileInput, type Input } from './identity.js';
-import { readTextFile, UnreadableFile } from './text-file.js';
+import { optionValues } from '../../engine/index.ts';
+import { FORECASTER_OPTIONS, pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.ts';
+import type { Classifier } from '../../model/forecast/classifier.ts';
+import { BadModel } from '../../model/forecast/model-node.ts';
+import { readModel } from '../../model/forecast/read-model.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { fileInput, type Input } from './identity.ts';
+import { readTextFile, UnreadableFile } from './text-file.ts';
 
 /** The path is the same from src/ and from dist/. */
 const SHIPPED_FOLDER = fileURLToPath(new URL('../../../models/', import.meta.url));

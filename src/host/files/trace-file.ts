@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { TraceRecord } from '../../model/workload/index.js';
-import { BadTrace, traceRecords, withRecording } from '../../run/trace-records.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { listed } from '../../words/list.js';
-import { fileInput, type Input } from './identity.js';
-import { readTextFile, UnreadableFile } from './text-file.js';
+import type { TraceRecord } from '../../model/workload/index.ts';
+import { BadTrace, traceRecords, withRecording } from '../../run/trace-records.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { listed } from '../../words/list.ts';
+import { fileInput, type Input } from './identity.ts';
+import { readTextFile, UnreadableFile } from './text-file.ts';
 
 export { BadTrace };
 

@@ -5,7 +5,7 @@
  * The library remembers nothing, since a program may change a file between two calls.
  */
 
-import type { Inspection } from '../plug-ins/load.js';
+import type { Inspection } from '../plug-ins/load.ts';
 
 let inspectionsByPath: Map<string, Inspection> | undefined;
 

@@ -5,7 +5,7 @@
  * all of them are expected to fit into a *budget*. All times are CPU time, unless they are called wall-clock time.
  */
 
-import { Watchdog } from '../plug-ins/watchdog.js';
+import { Watchdog } from '../plug-ins/watchdog.ts';
 
 /** The time that a new thread needs to load and optimise the simulator. */
 export const THREAD_COST_MS = 5000;

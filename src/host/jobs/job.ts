@@ -5,9 +5,9 @@
  * thread. A *watchdog* holds the job's heartbeats in shared memory, so that the executor notices a job that hangs.
  */
 
-import type { Cache } from '../cache/cache.js';
-import { watchMemory } from '../memory.js';
-import { Watchdog } from '../plug-ins/watchdog.js';
+import type { Cache } from '../cache/cache.ts';
+import { watchMemory } from '../memory.ts';
+import { Watchdog } from '../plug-ins/watchdog.ts';
 
 /** What an executor gives to each of its jobs. */
 export interface JobContext {

@@ -1,6 +1,6 @@
-import { PlugInCode } from '../plug-ins/load.js';
-import { jobHandler } from './job.js';
-import { findNonMajorityDecision, type QuorumsJob } from './majority-quorums.js';
+import { PlugInCode } from '../plug-ins/load.ts';
+import { jobHandler } from './job.ts';
+import { findNonMajorityDecision, type QuorumsJob } from './majority-quorums.ts';
 
 /**
  * The worker of `inspectQuorums`. It loads the plug-in files, finds the chosen variant (a plug-in that changes Raft's decisions),

@@ -13,22 +13,22 @@
  */
 
 import { maxIndex } from 'd3-array';
-import type { Drill, DrillBaseline, DrillPlan, DrillResult, PreparedScenario } from '../../analysis/drills/index.js';
-import { compareHarm, drillMetrics, type HarmReader } from '../../analysis/drills/metrics.js';
-import { mayLackPings, PINGS, pingsText, recoveryWithPings, troubleSecOf } from '../../analysis/drills/pings.js';
-import { planDrill, watchedFor } from '../../analysis/drills/plan.js';
-import { prepareForDrills } from '../../analysis/drills/prepare.js';
-import { drillMetricName } from '../../run/measuring/metric-key.js';
-import type { ProbedRun } from '../../run/measuring/probes/index.js';
-import { mean } from '../../run/statistics/statistics.js';
-import type { Choices } from '../../scenario/index.js';
-import { listed, sentences } from '../../words/list.js';
-import { Executor, type ExecutorOptions } from './executor.js';
-import type { SimulationJob } from './simulate.js';
-import { SIMULATIONS } from './simulations.js';
-import type { Collected, CollectingJob, CollectorInput } from './worker.js';
+import type { Drill, DrillBaseline, DrillPlan, DrillResult, PreparedScenario } from '../../analysis/drills/index.ts';
+import { compareHarm, drillMetrics, type HarmReader } from '../../analysis/drills/metrics.ts';
+import { mayLackPings, PINGS, pingsText, recoveryWithPings, troubleSecOf } from '../../analysis/drills/pings.ts';
+import { planDrill, watchedFor } from '../../analysis/drills/plan.ts';
+import { prepareForDrills } from '../../analysis/drills/prepare.ts';
+import { drillMetricName } from '../../run/measuring/metric-key.ts';
+import type { ProbedRun } from '../../run/measuring/probes/index.ts';
+import { mean } from '../../run/statistics/statistics.ts';
+import type { Choices } from '../../scenario/index.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { Executor, type ExecutorOptions } from './executor.ts';
+import type { SimulationJob } from './simulate.ts';
+import { SIMULATIONS } from './simulations.ts';
+import type { Collected, CollectingJob, CollectorInput } from './worker.ts';
 
-export type { KnownRun } from './worker.js';
+export type { KnownRun } from './worker.ts';
 
 /** A scenario with some settings changed. */
 export interface StudyCase extends Omit<CollectorInput, 'replication'> {

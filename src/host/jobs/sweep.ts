@@ -6,16 +6,16 @@
  * paired-runs.ts and ratio.ts use to compare cells.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { readableAssertions } from '../../analysis/judging/cell-assertions.js';
-import { withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
-import { findBaseline } from '../../analysis/sweep/baseline.js';
-import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.js';
-import type { Precision } from '../../analysis/sweep/precision.js';
-import { MAX_REPLICATIONS } from '../../analysis/sweep/replicate-until.js';
-import { summaries } from '../../analysis/sweep/summaries.js';
-import type { ProbedRun } from '../../run/measuring/probes/index.js';
-import type { SweepRow } from '../../run/result.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { readableAssertions } from '../../analysis/judging/cell-assertions.ts';
+import { withoutAssertedRefusals } from '../../analysis/judging/judgement.ts';
+import { findBaseline } from '../../analysis/sweep/baseline.ts';
+import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.ts';
+import type { Precision } from '../../analysis/sweep/precision.ts';
+import { MAX_REPLICATIONS } from '../../analysis/sweep/replicate-until.ts';
+import { summaries } from '../../analysis/sweep/summaries.ts';
+import type { ProbedRun } from '../../run/measuring/probes/index.ts';
+import type { SweepRow } from '../../run/result.ts';
 import {
   InvalidScenario,
   type Parsed,
@@ -25,13 +25,13 @@ import {
   type SweepConfig,
   settingsOfCell,
   withFullPaths,
-} from '../../scenario/index.js';
-import type { Cache } from '../cache/cache.js';
-import type { Input } from '../files/identity.js';
-import { choicesWith } from '../plug-ins/index.js';
-import { describePlugIns } from './describe.js';
-import { Executor } from './executor.js';
-import { SIMULATIONS } from './simulations.js';
+} from '../../scenario/index.ts';
+import type { Cache } from '../cache/cache.ts';
+import type { Input } from '../files/identity.ts';
+import { choicesWith } from '../plug-ins/index.ts';
+import { describePlugIns } from './describe.ts';
+import { Executor } from './executor.ts';
+import { SIMULATIONS } from './simulations.ts';
 
 export interface SweepOptions {
   /** The scenario's YAML. */

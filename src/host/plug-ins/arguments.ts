@@ -4,7 +4,7 @@
  * guard.ts takes one check per parameter. For example, `[wholeUs, callback('a timer')]` describes `after(delayUs, handler)`.
  */
 
-import type { Activity } from './watchdog.js';
+import type { Activity } from './watchdog.ts';
 
 /** Runs a plug-in's code so that its errors are blamed on the plug-in. `doing` names the activity in error messages. */
 export interface Runner {

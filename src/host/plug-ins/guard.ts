@@ -7,11 +7,11 @@
  * Here the plug-in can read `nowUs`, and call `after` with two checked arguments. rules.ts lists the *rules* that errors cite.
  */
 
-import { type ArgumentCheck, describe, InvalidArgument } from './arguments.js';
-import { brokenRule, type ErrorKind, located, PlugInError, type RuleId } from './rules.js';
-import { sourceLineOf } from './source-line.js';
-import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.js';
-import type { Activity, Watchdog } from './watchdog.js';
+import { type ArgumentCheck, describe, InvalidArgument } from './arguments.ts';
+import { brokenRule, type ErrorKind, located, PlugInError, type RuleId } from './rules.ts';
+import { sourceLineOf } from './source-line.ts';
+import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.ts';
+import type { Activity, Watchdog } from './watchdog.ts';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
 const MAX_CALLS_PER_INSTANT = 1_000_000;

@@ -17,9 +17,9 @@ import type {
   PickResult,
   PolicyEnv,
   ReadySubconnections,
-} from '../../model/client/index.js';
-import { type ArgumentCheck, callback, describe, InvalidArgument, name, text, wholeUs } from './arguments.js';
-import type { Guard } from './guard.js';
+} from '../../model/client/index.ts';
+import { type ArgumentCheck, callback, describe, InvalidArgument, name, text, wholeUs } from './arguments.ts';
+import type { Guard } from './guard.ts';
 
 /** Limit for the pending timers of one policy. */
 const MAX_TIMERS = 50;

@@ -5,16 +5,16 @@
  * an *answer*, whose type `DECISIONS` declares. `remember` creates the variant's own state for a member.
  */
 
-import { nearest } from '../../engine/index.js';
+import { nearest } from '../../engine/index.ts';
 import {
   DECISION_NAMES,
   DECISIONS,
   type DecisionName,
   type Variant,
   type VariantMember,
-} from '../../model/etcd/variant.js';
-import { describe } from './arguments.js';
-import type { Guard } from './guard.js';
+} from '../../model/etcd/variant.ts';
+import { describe } from './arguments.ts';
+import type { Guard } from './guard.ts';
 
 type Decision = (member: VariantMember, question: object) => unknown;
 

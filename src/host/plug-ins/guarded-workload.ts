@@ -6,12 +6,12 @@
  * `gives` wraps the result. A *program* is a simulated process, such as an API server, with its CPU and its etcd clients.
  */
 
-import { requestShape } from '../../checking/history/request-shape.js';
-import type { Program, Simulator } from '../../engine/index.js';
-import type { ClientChanges } from '../../model/client/client-program.js';
-import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
-import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
-import { kindOf } from '../../run/measuring/request-tracker.js';
+import { requestShape } from '../../checking/history/request-shape.ts';
+import type { Program, Simulator } from '../../engine/index.ts';
+import type { ClientChanges } from '../../model/client/client-program.ts';
+import type { ClientProgram, EtcdClient } from '../../model/client/index.ts';
+import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.ts';
+import { kindOf } from '../../run/measuring/request-tracker.ts';
 import {
   type ArgumentCheck,
   anything,
@@ -25,8 +25,8 @@ import {
   optional,
   text,
   wholeUs,
-} from './arguments.js';
-import type { Guard } from './guard.js';
+} from './arguments.ts';
+import type { Guard } from './guard.ts';
 
 export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {

@@ -7,9 +7,9 @@
  * file. A plug-in may loop for ever, so it runs in a thread that watchdog.ts and supervise.ts can end.
  */
 
-export { Guard } from './guard.js';
-export { guardedBalancer } from './guarded-balancer.js';
-export { loadPlugIns, PlugInCode } from './load.js';
+export { Guard } from './guard.ts';
+export { guardedBalancer } from './guarded-balancer.ts';
+export { loadPlugIns, PlugInCode } from './load.ts';
 export {
   choicesWith,
   description,
@@ -18,7 +18,7 @@ export {
   type PlugInKind,
   recognise,
   shapeProblem,
-} from './plug-in.js';
-export { PlugInError, RULES, type RuleId } from './rules.js';
-export { PlugInUse } from './use.js';
-export { Watchdog } from './watchdog.js';
+} from './plug-in.ts';
+export { PlugInError, RULES, type RuleId } from './rules.ts';
+export { PlugInUse } from './use.ts';
+export { Watchdog } from './watchdog.ts';

@@ -5,8 +5,8 @@
  * would succeed, with half of the handler's work undone.
  */
 
-import { describe } from './arguments.js';
-import { sourceLineOf } from './source-line.js';
+import { describe } from './arguments.ts';
+import { sourceLineOf } from './source-line.ts';
 
 /**
  * Does some work with plug-ins, in a thread that does nothing else meanwhile.

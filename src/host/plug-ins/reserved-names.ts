@@ -5,7 +5,7 @@
  * A drill may inject only the faults that are listed here, since any other name may be a plug-in's.
  */
 
-import type { PlugInKind } from './plug-in.js';
+import type { PlugInKind } from './plug-in.ts';
 
 export const RESERVED_NAMES: Readonly<Record<PlugInKind, readonly string[]>> = {
   balancer: [

@@ -3,8 +3,8 @@
  * shared memory (a `Watchdog`). The thread that waits for the worker polls them here.
  */
 
-import { brokenRule, type ErrorKind, located, PlugInError } from './rules.js';
-import { isBalancerActivity, type Watchdog } from './watchdog.js';
+import { brokenRule, type ErrorKind, located, PlugInError } from './rules.ts';
+import { isBalancerActivity, type Watchdog } from './watchdog.ts';
 
 /** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
 export const PATIENCE_MS = 10_000;

@@ -4,7 +4,7 @@
  * - `restoreBuiltIns` detects and undoes changes of built-in objects, such as `Array.prototype`.
  */
 
-import { isCalledByAssertionLibrary } from './assertions.js';
+import { isCalledByAssertionLibrary } from './assertions.ts';
 
 /** Thrown when a plug-in uses something that differs from run to run. */
 export class OutOfBounds extends Error {

@@ -1,4 +1,4 @@
-import type { ErrorResponse, StatusCode } from './response.js';
+import type { ErrorResponse, StatusCode } from './response.ts';
 
 function error(code: StatusCode, text: string): ErrorResponse {
   return Object.freeze({ kind: 'error', code, text });

@@ -1,5 +1,5 @@
-import type { Value } from './key-value.js';
-import type { Outcome } from './response.js';
+import type { Value } from './key-value.ts';
+import type { Outcome } from './response.ts';
 
 /** Reads one key, or with `rangeEnd` a range; linearizable unless `serializable`. */
 export interface RangeRequest {

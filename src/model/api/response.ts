@@ -1,4 +1,4 @@
-import type { KeyValue } from './key-value.js';
+import type { KeyValue } from './key-value.ts';
 
 /** ResponseHeader: which member answered, at which revision and term. */
 export interface ResponseHeader {

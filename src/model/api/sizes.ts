@@ -1,7 +1,7 @@
-import type { KeyValue } from './key-value.js';
-import type { Request, TxnOperation } from './request.js';
-import type { Outcome, TxnOperationResponse } from './response.js';
-import type { WatchRequest, WatchResponse } from './watch.js';
+import type { KeyValue } from './key-value.ts';
+import type { Request, TxnOperation } from './request.ts';
+import type { Outcome, TxnOperationResponse } from './response.ts';
+import type { WatchRequest, WatchResponse } from './watch.ts';
 
 // Sizes of the protobuf messages, bytes.
 // Model: message sizes are calculated with a fixed overhead for each protobuf field. They are accurate to within a few bytes.

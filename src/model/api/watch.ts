@@ -1,5 +1,5 @@
-import type { WatchEvent } from './key-value.js';
-import type { ResponseHeader } from './response.js';
+import type { WatchEvent } from './key-value.ts';
+import type { ResponseHeader } from './response.ts';
 
 /** WatchCreateRequest. `startRevision` 0 or absent = from now on. */
 export interface WatchCreateRequest {

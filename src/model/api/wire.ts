@@ -1,7 +1,7 @@
-import type { Request } from './request.js';
-import type { ErrorResponse, LeaseResponse, Outcome } from './response.js';
-import { outcomeBytes, requestBytes, watchRequestBytes, watchResponseBytes } from './sizes.js';
-import type { WatchRequest, WatchResponse } from './watch.js';
+import type { Request } from './request.ts';
+import type { ErrorResponse, LeaseResponse, Outcome } from './response.ts';
+import { outcomeBytes, requestBytes, watchRequestBytes, watchResponseBytes } from './sizes.ts';
+import type { WatchRequest, WatchResponse } from './watch.ts';
 
 /**
  * The HTTP/2 frames of gRPC that a client sends, as far as they matter here.

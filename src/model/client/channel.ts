@@ -9,11 +9,11 @@
  * that fails with Unavailable may therefore have been executed.
  */
 
-import { CLIENT_ERRORS, isMutation, type Outcome, type Request } from '../api/index.js';
-import type { CallRoute, RequestTrace } from './events.js';
-import type { ChannelControl, ChannelMemory, Picker, PickInfo } from './policy.js';
-import type { Subconnection } from './subconnection.js';
-import type { StreamHandlers } from './transport.js';
+import { CLIENT_ERRORS, isMutation, type Outcome, type Request } from '../api/index.ts';
+import type { CallRoute, RequestTrace } from './events.ts';
+import type { ChannelControl, ChannelMemory, Picker, PickInfo } from './policy.ts';
+import type { Subconnection } from './subconnection.ts';
+import type { StreamHandlers } from './transport.ts';
 
 const STATUS: Request = { kind: 'status' };
 const PROBE: Request = { kind: 'range', key: 'health', countOnly: true };

@@ -6,19 +6,19 @@
  * time. With a local *proxy*, the clients share one channel.
  */
 
-import { optionValues, type Program, type Sampler, type Simulator, sampler } from '../../engine/index.js';
-import { type ClientFrame, clientFrameBytes, type Outcome, type ServerFrame } from '../api/index.js';
-import type { NetworkApi } from '../network/index.js';
-import { Channel, type ChannelParts } from './channel.js';
-import type { BalancerConfig, ClientConfig } from './config.js';
-import { EtcdClient } from './etcd-client.js';
-import type { ClientPublishers } from './events.js';
-import type { DialTimer, PickableSubconnection, PickerPolicy, PolicyEnv, ReadySubconnections } from './policy.js';
-import { PolicyClock } from './policy-clock.js';
-import { callCpuWithProxyUs, LocalProxy, UPSTREAM_SETTINGS } from './proxy.js';
-import { NEXT_DIAL_US } from './release.js';
-import { SetUpWatch } from './set-up-watch.js';
-import { Subconnection, TCP_ROUND_TRIPS } from './subconnection.js';
+import { optionValues, type Program, type Sampler, type Simulator, sampler } from '../../engine/index.ts';
+import { type ClientFrame, clientFrameBytes, type Outcome, type ServerFrame } from '../api/index.ts';
+import type { NetworkApi } from '../network/index.ts';
+import { Channel, type ChannelParts } from './channel.ts';
+import type { BalancerConfig, ClientConfig } from './config.ts';
+import { EtcdClient } from './etcd-client.ts';
+import type { ClientPublishers } from './events.ts';
+import type { DialTimer, PickableSubconnection, PickerPolicy, PolicyEnv, ReadySubconnections } from './policy.ts';
+import { PolicyClock } from './policy-clock.ts';
+import { callCpuWithProxyUs, LocalProxy, UPSTREAM_SETTINGS } from './proxy.ts';
+import { NEXT_DIAL_US } from './release.ts';
+import { SetUpWatch } from './set-up-watch.ts';
+import { Subconnection, TCP_ROUND_TRIPS } from './subconnection.ts';
 
 /** A member's name, and the host that it runs on. */
 export interface Endpoint {

@@ -5,7 +5,7 @@
  * `program.run(costUs, handler, payload)` spends simulated CPU time, and `publish` reports calls to the observers of the run.
  */
 
-import { NO_TIMER, type Program, type Simulator, type Stream, type Timer } from '../../engine/index.js';
+import { NO_TIMER, type Program, type Simulator, type Stream, type Timer } from '../../engine/index.ts';
 import {
   CLIENT_ERRORS,
   type ErrorResponse,
@@ -13,13 +13,13 @@ import {
   type LeaseResponse,
   type Outcome,
   type Request,
-} from '../api/index.js';
-import type { Attempt, ClientChannel } from './channel.js';
-import type { ClientConfig } from './config.js';
-import type { CallRoute, ClientPublishers, RequestSender } from './events.js';
-import { HedgedCall, mayHedge } from './hedged-call.js';
-import { type KeepAliveHandlers, LeaseStream, type Renewal } from './lease-stream.js';
-import { type WatchHandlers, type WatchOptions, WatchStream } from './watch-stream.js';
+} from '../api/index.ts';
+import type { Attempt, ClientChannel } from './channel.ts';
+import type { ClientConfig } from './config.ts';
+import type { CallRoute, ClientPublishers, RequestSender } from './events.ts';
+import { HedgedCall, mayHedge } from './hedged-call.ts';
+import { type KeepAliveHandlers, LeaseStream, type Renewal } from './lease-stream.ts';
+import { type WatchHandlers, type WatchOptions, WatchStream } from './watch-stream.ts';
 
 /** A call with all its attempts. */
 interface Call {

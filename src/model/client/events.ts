@@ -2,7 +2,7 @@
  * The events that simulated clients publish to the observers of a run, such as its metrics and the linearizability checker.
  */
 
-import type { Outcome, Request, RequestEvent } from '../api/index.js';
+import type { Outcome, Request, RequestEvent } from '../api/index.ts';
 
 /** A finished call, from its invocation to its response or error, including all retries. */
 export interface Operation {

@@ -1,8 +1,8 @@
-import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
-import type { Outcome, Request } from '../api/index.js';
-import type { Attempt, ChannelCall, ClientChannel } from './channel.js';
-import type { HedgingConfig } from './config.js';
-import type { ClientPublishers } from './events.js';
+import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.ts';
+import type { Outcome, Request } from '../api/index.ts';
+import type { Attempt, ChannelCall, ClientChannel } from './channel.ts';
+import type { HedgingConfig } from './config.ts';
+import type { ClientPublishers } from './events.ts';
 
 /** Only a read that comes in one response is safe to send twice and can be taken from either member. */
 export function mayHedge(request: Request): boolean {

@@ -1,8 +1,8 @@
-export { balancers } from './balancers/index.js';
-export { Channel } from './channel.js';
-export { type ClientChanges, ClientProgram, type Endpoint } from './client-program.js';
-export type { BalancerConfig, ClientConfig, RetryConfig } from './config.js';
-export { EtcdClient } from './etcd-client.js';
+export { balancers } from './balancers/index.ts';
+export { Channel } from './channel.ts';
+export { type ClientChanges, ClientProgram, type Endpoint } from './client-program.ts';
+export type { BalancerConfig, ClientConfig, RetryConfig } from './config.ts';
+export { EtcdClient } from './etcd-client.ts';
 export {
   type CallEntry,
   type CallTracker,
@@ -11,8 +11,8 @@ export {
   type Operation,
   type RequestSender,
   RequestTrace,
-} from './events.js';
-export type { KeepAliveHandlers } from './lease-stream.js';
+} from './events.ts';
+export type { KeepAliveHandlers } from './lease-stream.ts';
 export type {
   CallEnd,
   ChannelControl,
@@ -25,5 +25,5 @@ export type {
   PickResult,
   PolicyEnv,
   ReadySubconnections,
-} from './policy.js';
-export type { WatchHandlers, WatchOptions } from './watch-stream.js';
+} from './policy.ts';
+export type { WatchHandlers, WatchOptions } from './watch-stream.ts';

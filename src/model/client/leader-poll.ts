@@ -1,4 +1,4 @@
-import type { PolicyEnv } from './policy.js';
+import type { PolicyEnv } from './policy.ts';
 
 /** As etcdctl's --command-timeout. */
 const STATUS_TIMEOUT_US = 5_000_000;

@@ -3,8 +3,8 @@
  * believes to be the leader. In the simulator, unlike in released etcd, the header of every response names the leader.
  */
 
-import type { StatusCode } from '../api/index.js';
-import type { CallEnd, PolicyEnv } from './policy.js';
+import type { StatusCode } from '../api/index.ts';
+import type { CallEnd, PolicyEnv } from './policy.ts';
 
 /** This value is an assumption, since no released client tracks the leader. */
 const STATUS_TIMEOUT_US = 2_000_000;

@@ -5,7 +5,7 @@
  * A balancer cannot tell a skip from idle time: its timers fire in order, and each at its due time on this clock.
  */
 
-import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
+import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.ts';
 
 interface PendingTimer {
   readonly delayUs: number;

@@ -6,8 +6,8 @@
  * proxy's channel.
  */
 
-import type { OptionDeclarations, OptionValues, Phrase, Stream } from '../../engine/index.js';
-import type { ErrorResponse, Outcome, Request } from '../api/index.js';
+import type { OptionDeclarations, OptionValues, Phrase, Stream } from '../../engine/index.ts';
+import type { ErrorResponse, Outcome, Request } from '../api/index.ts';
 
 /** gRPC's connectivity states. */
 export type ConnectivityState = 'IDLE' | 'CONNECTING' | 'READY' | 'TRANSIENT_FAILURE' | 'SHUTDOWN';

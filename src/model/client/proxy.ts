@@ -23,9 +23,9 @@
  * members.
  */
 
-import { CLIENT_ERRORS, type Outcome } from '../api/index.js';
-import type { Attempt, Channel, ChannelCall, ClientChannel } from './channel.js';
-import type { ClientConfig } from './config.js';
+import { CLIENT_ERRORS, type Outcome } from '../api/index.ts';
+import type { Attempt, Channel, ChannelCall, ClientChannel } from './channel.ts';
+import type { ClientConfig } from './config.ts';
 
 /** How the proxy's own connections to the members differ from a client's. Source: balancer/internal/proxy/proxy.go. */
 export const UPSTREAM_SETTINGS = {

@@ -1,4 +1,4 @@
-import type { StatusCode } from '../api/index.js';
+import type { StatusCode } from '../api/index.ts';
 
 /** What differs from one release of clientv3 to another. docs/reference/versions.md has a table. */
 export interface ClientRelease {

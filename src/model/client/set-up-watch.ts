@@ -5,8 +5,8 @@
  * clientv3's dial returns with the first connection. A short run that began then would never reach a far member.
  */
 
-import type { Outcome } from '../api/index.js';
-import type { ChannelControl, PickerPolicy } from './policy.js';
+import type { Outcome } from '../api/index.ts';
+import type { ChannelControl, PickerPolicy } from './policy.ts';
 
 /** How long a workload waits for its clients at most, µs. It is gRPC's time limit for one attempt to connect. */
 export const SET_UP_LIMIT_US = 20_000_000;

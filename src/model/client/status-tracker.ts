@@ -3,9 +3,9 @@
  * client believes to be the leader. The balancer reports lost connections (`disconnected`) and finished calls (`heard`).
  */
 
-import type { Stream } from '../../engine/index.js';
-import { LEADER_LOSS_CODES, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.js';
-import type { CallEnd, PolicyEnv } from './policy.js';
+import type { Stream } from '../../engine/index.ts';
+import { LEADER_LOSS_CODES, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.ts';
+import type { CallEnd, PolicyEnv } from './policy.ts';
 
 /** As etcdctl's --command-timeout. */
 const STATUS_TIMEOUT_US = 5_000_000;

@@ -3,7 +3,7 @@
  * this side of the simulated TCP connection. Reading and writing take simulated CPU time in the client's process (`program`).
  */
 
-import { BatchWriter, ByNumber, Fifo, NO_TIMER, type Program, type Simulator, type Timer } from '../../engine/index.js';
+import { BatchWriter, ByNumber, Fifo, NO_TIMER, type Program, type Simulator, type Timer } from '../../engine/index.ts';
 import {
   CLIENT_ERRORS,
   type ClientFrame,
@@ -14,10 +14,10 @@ import {
   type ServerFrame,
   serverFrameBytes,
   type WatchResponse,
-} from '../api/index.js';
-import type { ConnectionEnd } from '../network/index.js';
-import type { ClientConfig } from './config.js';
-import type { StreamSelection } from './policy.js';
+} from '../api/index.ts';
+import type { ConnectionEnd } from '../network/index.ts';
+import type { ClientConfig } from './config.ts';
+import type { StreamSelection } from './policy.ts';
 
 /** The first frame of a stream. */
 export type OpeningFrame = ClientFrame & { kind: 'watch-open' | 'lease-open' };

@@ -3,12 +3,12 @@
  * simulated time with `yield*`, as a goroutine would.
  */
 
-import { type Process, sleep, spawn, wait } from '../../engine/index.js';
-import { ETCD_ERRORS, type Outcome } from '../api/index.js';
-import type { AutoCompaction } from './config.js';
-import type { ProcessContext } from './context.js';
-import type { Proposals } from './proposals.js';
-import { ETCD_RELEASES } from './release.js';
+import { type Process, sleep, spawn, wait } from '../../engine/index.ts';
+import { ETCD_ERRORS, type Outcome } from '../api/index.ts';
+import type { AutoCompaction } from './config.ts';
+import type { ProcessContext } from './context.ts';
+import type { Proposals } from './proposals.ts';
+import { ETCD_RELEASES } from './release.ts';
 
 export interface AutoCompactionParts extends Pick<ProcessContext, 'simulator' | 'program' | 'config'> {
   readonly store: { readonly revision: number };

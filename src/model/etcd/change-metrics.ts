@@ -1,7 +1,7 @@
-import type { TxnRequest } from '../api/index.js';
-import type { MemberMetrics } from './metrics.js';
-import type { Command } from './proposals.js';
-import type { Applied } from './storage/results.js';
+import type { TxnRequest } from '../api/index.ts';
+import type { MemberMetrics } from './metrics.ts';
+import type { Command } from './proposals.ts';
+import type { Applied } from './storage/results.ts';
 
 /** What `etcd_server_apply_duration_seconds` calls a command. Source: etcd server/etcdserver/apply (Dispatch). */
 export const APPLIED_AS: Readonly<Record<Command['kind'], string>> = {

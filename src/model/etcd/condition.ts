@@ -3,7 +3,7 @@
  * fields, and the others keep their values from `UNDISTURBED`.
  */
 
-import { either, type Worse } from '../../engine/index.js';
+import { either, type Worse } from '../../engine/index.ts';
 
 /** What happens to the raft messages that a member sends. Each ratio (0..1) applies to every message separately. */
 export interface MessageCondition {

@@ -1,14 +1,14 @@
-import type { Program, Simulator } from '../../engine/index.js';
-import type { NetworkApi } from '../network/index.js';
-import type { MemoryStorage } from '../raft/memory-storage.js';
-import type { MemberCondition } from './condition.js';
-import type { MemberConfig, PeerAddress } from './config.js';
-import type { DatabaseFile } from './database/database-file.js';
-import type { MemberDecisions } from './decisions.js';
-import type { Disk } from './disk.js';
-import type { OwnPublishers } from './events.js';
-import type { MessageLog } from './message-log.js';
-import type { MemberMetrics } from './metrics.js';
+import type { Program, Simulator } from '../../engine/index.ts';
+import type { NetworkApi } from '../network/index.ts';
+import type { MemoryStorage } from '../raft/memory-storage.ts';
+import type { MemberCondition } from './condition.ts';
+import type { MemberConfig, PeerAddress } from './config.ts';
+import type { DatabaseFile } from './database/database-file.ts';
+import type { MemberDecisions } from './decisions.ts';
+import type { Disk } from './disk.ts';
+import type { OwnPublishers } from './events.ts';
+import type { MessageLog } from './message-log.ts';
+import type { MemberMetrics } from './metrics.ts';
 
 /**
  * The dependencies that all parts of a member's process share, such as its WAL and its applier. Each part picks what it needs.

@@ -4,8 +4,8 @@
  *   wait for other programs' writes + wait for a cloud volume's rate limit + bytes / write rate + a random fsync time
  */
 
-import { type Cpu, Program, type Sampler, type Simulator, type Stream, sampler } from '../../engine/index.js';
-import type { DiskConfig } from './config.js';
+import { type Cpu, Program, type Sampler, type Simulator, type Stream, sampler } from '../../engine/index.ts';
+import type { DiskConfig } from './config.ts';
 
 /** The effect of a slow-disk fault: the fsync time is multiplied by `factor`, and `extraUs` is added. */
 export interface DiskSlowdown {

@@ -5,13 +5,13 @@
  * The setting `electionTimer` is `ticks` for etcd's behaviour. With any other value, `ElectionTimer` starts the campaigns.
  */
 
-import { NO_TIMER, type Simulator, type Stream, type Timer } from '../../engine/index.js';
-import type { RawNode } from '../raft/raw-node.js';
-import type { Message } from '../raft/types.js';
-import type { RaftSettings } from './config.js';
-import type { ProcessContext } from './context.js';
-import type { MemberDecisions } from './decisions.js';
-import type { TimerChange } from './events.js';
+import { NO_TIMER, type Simulator, type Stream, type Timer } from '../../engine/index.ts';
+import type { RawNode } from '../raft/raw-node.ts';
+import type { Message } from '../raft/types.ts';
+import type { RaftSettings } from './config.ts';
+import type { ProcessContext } from './context.ts';
+import type { MemberDecisions } from './decisions.ts';
+import type { TimerChange } from './events.ts';
 
 export interface ElectionTimerParts {
   readonly simulator: Simulator;

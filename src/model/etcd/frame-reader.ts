@@ -9,8 +9,8 @@
  * messages wait behind all calls that have arrived, so batches can be larger and cheaper than in reality.
  */
 
-import { Fifo, type Program } from '../../engine/index.js';
-import type { ClientFrame } from '../api/index.js';
+import { Fifo, type Program } from '../../engine/index.ts';
+import type { ClientFrame } from '../api/index.ts';
 
 /** Shared by the readers of one member: how many of them have frames. */
 export interface BusyReaders {

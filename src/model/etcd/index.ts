@@ -1,9 +1,9 @@
-export type { CpuCosts, DiskConfig, EtcdVersion } from './config.js';
-export { initialStateOf } from './database/initial-state.js';
-export { type Prefill, valueBytes } from './database/prefill.js';
-export { etcdDecisions, type MemberDecisions, type MemberOverrides } from './decisions.js';
-export { Disk } from './disk.js';
-export { refusedChange, refusedTransfer, saveSnapshot, TRANSFER_TIMED_OUT } from './etcdctl.js';
+export type { CpuCosts, DiskConfig, EtcdVersion } from './config.ts';
+export { initialStateOf } from './database/initial-state.ts';
+export { type Prefill, valueBytes } from './database/prefill.ts';
+export { etcdDecisions, type MemberDecisions, type MemberOverrides } from './decisions.ts';
+export { Disk } from './disk.ts';
+export { refusedChange, refusedTransfer, saveSnapshot, TRANSFER_TIMED_OUT } from './etcdctl.ts';
 export type {
   ChangeCause,
   DiskEvent,
@@ -18,9 +18,9 @@ export type {
   TimerEvent,
   UsageEvent,
   VoterSet,
-} from './events.js';
-export { Member } from './member.js';
-export { MessageLog } from './message-log.js';
-export type { MembershipChange } from './reconfig-check.js';
-export { clusterVersionOf, ETCD_RELEASES, ETCD_VERSIONS, refusedRelease } from './release.js';
-export { SharedHistory } from './storage/index.js';
+} from './events.ts';
+export { Member } from './member.ts';
+export { MessageLog } from './message-log.ts';
+export type { MembershipChange } from './reconfig-check.ts';
+export { clusterVersionOf, ETCD_RELEASES, ETCD_VERSIONS, refusedRelease } from './release.ts';
+export { SharedHistory } from './storage/index.ts';

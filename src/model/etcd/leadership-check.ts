@@ -1,7 +1,7 @@
-import type { RaftState } from '../raft/types.js';
-import type { ProcessContext } from './context.js';
-import type { ReadIndexLoop } from './read-index.js';
-import { ETCD_RELEASES, patchOf } from './release.js';
+import type { RaftState } from '../raft/types.ts';
+import type { ProcessContext } from './context.ts';
+import type { ReadIndexLoop } from './read-index.ts';
+import { ETCD_RELEASES, patchOf } from './release.ts';
 
 export interface LeadershipCheckParts extends Pick<ProcessContext, 'simulator' | 'config' | 'decisions'> {
   readonly raft: { readonly state: RaftState; readonly term: number };

@@ -3,10 +3,10 @@
  * `publish.roles` is undefined if no observer of the run subscribes to those events.
  */
 
-import type { RoleCause } from '../raft/events.js';
-import { type MemberId, NONE, type RaftState, type SoftState } from '../raft/types.js';
-import type { ProcessContext } from './context.js';
-import type { ChangeCause, RoleChange } from './events.js';
+import type { RoleCause } from '../raft/events.ts';
+import { type MemberId, NONE, type RaftState, type SoftState } from '../raft/types.ts';
+import type { ProcessContext } from './context.ts';
+import type { ChangeCause, RoleChange } from './events.ts';
 
 export interface LeadershipParts extends Pick<ProcessContext, 'simulator' | 'metrics' | 'config' | 'publish'> {
   readonly raft: { readonly term: number; readonly state: RaftState; readonly cause: RoleCause | undefined };

@@ -1,6 +1,6 @@
-import { NO_TIMER } from '../../engine/index.js';
-import type { ConnectionEnd } from '../network/types.js';
-import { dialPeer, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.js';
+import { NO_TIMER } from '../../engine/index.ts';
+import type { ConnectionEnd } from '../network/types.ts';
+import { dialPeer, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.ts';
 
 /** One end of a connection that carries a lease's id to the leader, and the lease's TTL in seconds back. */
 export type RenewalEnd = ConnectionEnd<number, number>;

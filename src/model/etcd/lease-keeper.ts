@@ -4,10 +4,10 @@
  * but skips that check if Raft has ticked recently. What happens therefore depends on two races (`WAKING`).
  */
 
-import type { ProcessContext } from './context.js';
-import type { LeadershipCheck } from './leadership-check.js';
-import type { Command, Proposals } from './proposals.js';
-import type { Lessor } from './storage/index.js';
+import type { ProcessContext } from './context.ts';
+import type { LeadershipCheck } from './leadership-check.ts';
+import type { Command, Proposals } from './proposals.ts';
+import type { Lessor } from './storage/index.ts';
 
 /** How often etcd's lessor looks for expired leases, and its server for leases to revoke. Source: lease/lessor.go (runLoop). */
 const CHECK_INTERVAL_US = 500_000;

@@ -9,10 +9,10 @@
  * vote. If the empty m2 answered, m3 would lead without the entries that were committed while it was down.
  */
 
-import type { MemberState } from '../raft/member-state.js';
-import { etcdRules, type RaftRules } from '../raft/rules.js';
-import type { Message, MessageType } from '../raft/types.js';
-import type { PeerAddress } from './config.js';
+import type { MemberState } from '../raft/member-state.ts';
+import { etcdRules, type RaftRules } from '../raft/rules.ts';
+import type { Message, MessageType } from '../raft/types.ts';
+import type { PeerAddress } from './config.ts';
 
 /** A message with a *stamp*: how often its sender's and its receiver's machines had been replaced in total; absent if never. */
 interface StampedMessage extends Message {

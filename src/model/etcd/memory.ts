@@ -4,8 +4,8 @@
  *   resident = program + 2 * (key index + Raft log + recent peak of responses in flight) + database file
  */
 
-import type { Outcome } from '../api/index.js';
-import type { ProcessContext } from './context.js';
+import type { Outcome } from '../api/index.ts';
+import type { ProcessContext } from './context.ts';
 
 /** A Go program with its code, its stacks and the smallest heap that it keeps: an idle etcd (kubernetes/members.csv). */
 const PROGRAM_BYTES = 50e6;

@@ -1,9 +1,9 @@
 /* The CPU time, in µs, that a member spends on a message from a client, or to or from a peer. response-writer.ts charges for responses. */
 
-import { type ClientFrame, isMutation } from '../api/index.js';
-import type { Message } from '../raft/types.js';
-import type { CpuCosts } from './config.js';
-import type { PeerFrame } from './peer-link.js';
+import { type ClientFrame, isMutation } from '../api/index.ts';
+import type { Message } from '../raft/types.ts';
+import type { CpuCosts } from './config.ts';
+import type { PeerFrame } from './peer-link.ts';
 
 /** The fixed costs of a write were calibrated with a key and a value of 256 B, so they include this many bytes. */
 const SMALL_WRITE_BYTES = 400;

@@ -1,8 +1,8 @@
-import type { Stream } from '../../engine/index.js';
-import type { Message } from '../raft/types.js';
-import { type MessageCondition, UNDISTURBED } from './condition.js';
-import type { ProcessContext } from './context.js';
-import type { Peers } from './peers.js';
+import type { Stream } from '../../engine/index.ts';
+import type { Message } from '../raft/types.ts';
+import { type MessageCondition, UNDISTURBED } from './condition.ts';
+import type { ProcessContext } from './context.ts';
+import type { Peers } from './peers.ts';
 
 export interface DisturbanceParts extends Pick<ProcessContext, 'simulator' | 'config' | 'messageLog'> {
   readonly peers: Pick<Peers, 'sendRaft'>;

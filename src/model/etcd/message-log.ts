@@ -3,9 +3,9 @@
  * `arrived` and `received`, in this order; `carried` and `written` may be skipped. Messages are told apart by object identity.
  */
 
-import type { Raft } from '../raft/raft.js';
-import type { MemberId, Message } from '../raft/types.js';
-import type { DropReason, MessageEvent } from './events.js';
+import type { Raft } from '../raft/raft.ts';
+import type { MemberId, Message } from '../raft/types.ts';
+import type { DropReason, MessageEvent } from './events.ts';
 
 export interface MessageLogParts {
   readonly publish: (event: MessageEvent) => void;

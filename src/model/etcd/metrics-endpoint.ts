@@ -4,14 +4,14 @@ import {
   SCRAPE_REQUEST_BYTES,
   type ScrapeAnswer,
   type ScrapeRequest,
-} from '../metrics/index.js';
-import type { ConnectionEnd } from '../network/types.js';
-import type { ProcessContext } from './context.js';
-import type { Memory } from './memory.js';
-import type { Roster } from './roster.js';
-import type { SlowReads } from './slow-reads.js';
-import type { MvccStore } from './storage/index.js';
-import type { WatchService } from './watch-service.js';
+} from '../metrics/index.ts';
+import type { ConnectionEnd } from '../network/types.ts';
+import type { ProcessContext } from './context.ts';
+import type { Memory } from './memory.ts';
+import type { Roster } from './roster.ts';
+import type { SlowReads } from './slow-reads.ts';
+import type { MvccStore } from './storage/index.ts';
+import type { WatchService } from './watch-service.ts';
 
 /**
  * The CPU time to gather, format and compress the metrics.

@@ -3,9 +3,9 @@
  * `of(value)` returns the series for a label value, and creates it on first use.
  */
 
-import type { Outcome, RequestKind, StatusCode } from '../api/index.js';
-import { type Counter, type Gauge, Histogram, Labelled, LabelledCounter, MetricRegistry } from '../metrics/index.js';
-import type { MemberId } from '../raft/types.js';
+import type { Outcome, RequestKind, StatusCode } from '../api/index.ts';
+import { type Counter, type Gauge, Histogram, Labelled, LabelledCounter, MetricRegistry } from '../metrics/index.ts';
+import type { MemberId } from '../raft/types.ts';
 import HELP from './metric-help.json' with { type: 'json' };
 
 /** Upper bounds of etcd's histograms: each is twice the one before. */

@@ -3,12 +3,12 @@
  * frames, and how a connection is dialled. Nothing is really encoded: a frame is an object with a size.
  */
 
-import type { ConnectionEnd } from '../network/types.js';
-import type { MemberId, Message } from '../raft/types.js';
-import type { PeerAddress } from './config.js';
-import type { ProcessContext } from './context.js';
-import type { Syncer } from './syncer.js';
-import { distrusts, tlsCosts } from './tls.js';
+import type { ConnectionEnd } from '../network/types.ts';
+import type { MemberId, Message } from '../raft/types.ts';
+import type { PeerAddress } from './config.ts';
+import type { ProcessContext } from './context.ts';
+import type { Syncer } from './syncer.ts';
+import { distrusts, tlsCosts } from './tls.ts';
 
 export interface RaftFrame {
   readonly kind: 'raft';

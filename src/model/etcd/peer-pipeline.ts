@@ -1,7 +1,7 @@
-import { Fifo } from '../../engine/index.js';
-import type { ConnectionEnd } from '../network/types.js';
-import { sendingCostUs } from './message-costs.js';
-import { dialPeer, frameBytes, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.js';
+import { Fifo } from '../../engine/index.ts';
+import type { ConnectionEnd } from '../network/types.ts';
+import { sendingCostUs } from './message-costs.ts';
+import { dialPeer, frameBytes, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.ts';
 
 /** The HTTP response to a POST: the peer has accepted the message. */
 export const TAKEN = { kind: 'taken' } as const;

@@ -1,6 +1,6 @@
-import type { PutRequest, TxnRequest } from '../api/index.js';
-import type { ProcessContext } from './context.js';
-import type { Command } from './proposals.js';
+import type { PutRequest, TxnRequest } from '../api/index.ts';
+import type { ProcessContext } from './context.ts';
+import type { Command } from './proposals.ts';
 
 /** What etcd charges for a put in addition to its key and value, and what it charges for a lease. Source: storage/quota.go. */
 const KEY_OVERHEAD_BYTES = 256;

@@ -10,10 +10,10 @@
  * Source: etcd, etcdserver/server.go (mayAddMember, mayRemoveMember, mayPromoteMember) and api/membership/cluster.go (IsReadyTo...).
  */
 
-import { type ErrorResponse, ETCD_ERRORS } from '../api/index.js';
-import type { MemberId } from '../raft/types.js';
-import type { MemberConfig } from './config.js';
-import { ETCD_RELEASES, patchOf } from './release.js';
+import { type ErrorResponse, ETCD_ERRORS } from '../api/index.ts';
+import type { MemberId } from '../raft/types.ts';
+import type { MemberConfig } from './config.ts';
+import { ETCD_RELEASES, patchOf } from './release.ts';
 
 /** etcd: HealthInterval. */
 const HEALTHY_AFTER_US = 5_000_000;

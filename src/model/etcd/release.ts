@@ -5,7 +5,7 @@
  * 3.5.13 on. 0 means all patch releases, and Infinity means none.
  */
 
-import type { EtcdVersion, MemberConfig } from './config.js';
+import type { EtcdVersion, MemberConfig } from './config.ts';
 
 /**
  * What differs from one release of etcd to another, as far as its clients and operators notice.

@@ -6,12 +6,12 @@
  * client cancels it. Source: grpc-go, internal/transport/controlbuf.go (loopyWriter; cleanupStreamHandler drops a stream's data).
  */
 
-import { BatchWriter, ByNumber, Fifo } from '../../engine/index.js';
-import { type ClientFrame, type ServerFrame, serverFrameBytes } from '../api/index.js';
-import type { ConnectionEnd } from '../network/types.js';
-import type { ProcessContext } from './context.js';
-import { LARGE_RESPONSE_BYTES } from './memory.js';
-import type { TlsCosts } from './tls.js';
+import { BatchWriter, ByNumber, Fifo } from '../../engine/index.ts';
+import { type ClientFrame, type ServerFrame, serverFrameBytes } from '../api/index.ts';
+import type { ConnectionEnd } from '../network/types.ts';
+import type { ProcessContext } from './context.ts';
+import { LARGE_RESPONSE_BYTES } from './memory.ts';
+import type { TlsCosts } from './tls.ts';
 
 /** The size that gRPC's flow-control window reaches on a fast connection. */
 const WINDOW_BYTES = 4 * 1024 * 1024;

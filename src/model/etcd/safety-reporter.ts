@@ -1,9 +1,9 @@
-import type { MemoryStorage } from '../raft/memory-storage.js';
-import type { RawNode } from '../raft/raw-node.js';
-import { type ConfState, type Entry, type MemberId, NONE } from '../raft/types.js';
-import type { SafetyChange } from './events.js';
-import type { Lessor } from './storage/index.js';
-import type { WalWrite } from './unsynced-writes.js';
+import type { MemoryStorage } from '../raft/memory-storage.ts';
+import type { RawNode } from '../raft/raw-node.ts';
+import { type ConfState, type Entry, type MemberId, NONE } from '../raft/types.ts';
+import type { SafetyChange } from './events.ts';
+import type { Lessor } from './storage/index.ts';
+import type { WalWrite } from './unsynced-writes.ts';
 
 export interface SafetyReporterParts {
   readonly raw: RawNode;

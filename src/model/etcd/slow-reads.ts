@@ -7,9 +7,9 @@
  * Source: etcd, etcdserver/v3_server.go (Range, Txn, RangeStream).
  */
 
-import { Fifo } from '../../engine/index.js';
-import { SLOW_APPLY_US } from './applier.js';
-import type { ProcessContext } from './context.js';
+import { Fifo } from '../../engine/index.ts';
+import { SLOW_APPLY_US } from './applier.ts';
+import type { ProcessContext } from './context.ts';
 
 /** The stopwatch of one read. */
 export interface ReadTimer {

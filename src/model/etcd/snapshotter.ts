@@ -1,14 +1,14 @@
-import { type Process, wait } from '../../engine/index.js';
-import type { RawNode } from '../raft/raw-node.js';
-import type { ConfState, Message } from '../raft/types.js';
-import type { Applier, StateSnapshot } from './applier.js';
-import type { Backend } from './backend.js';
-import type { ProcessContext } from './context.js';
-import { ETCD_RELEASES } from './release.js';
-import type { SnapshotTransfers } from './snapshot-transfers.js';
-import type { Lessor, MvccStore } from './storage/index.js';
-import type { Syncer } from './syncer.js';
-import { WAL_RECORD_OVERHEAD_BYTES, type Wal } from './wal.js';
+import { type Process, wait } from '../../engine/index.ts';
+import type { RawNode } from '../raft/raw-node.ts';
+import type { ConfState, Message } from '../raft/types.ts';
+import type { Applier, StateSnapshot } from './applier.ts';
+import type { Backend } from './backend.ts';
+import type { ProcessContext } from './context.ts';
+import { ETCD_RELEASES } from './release.ts';
+import type { SnapshotTransfers } from './snapshot-transfers.ts';
+import type { Lessor, MvccStore } from './storage/index.ts';
+import type { Syncer } from './syncer.ts';
+import { WAL_RECORD_OVERHEAD_BYTES, type Wal } from './wal.ts';
 
 export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'config' | 'storage' | 'file'> {
   readonly snapshotIndex: number;

@@ -1,6 +1,6 @@
-import { type Process, wait } from '../../engine/index.js';
-import type { ProcessContext } from './context.js';
-import type { DiskSlowdown } from './disk.js';
+import { type Process, wait } from '../../engine/index.ts';
+import type { ProcessContext } from './context.ts';
+import type { DiskSlowdown } from './disk.ts';
 
 /** Makes every sync of one process, for its WAL, its database and its snapshots, so that a fault of the disk affects them all. */
 export class Syncer {

@@ -2,9 +2,9 @@
  * The effects of TLS on a simulated member: CPU time, and certificates that it rejects. Nothing is really encrypted.
  */
 
-import type { Program, Simulator } from '../../engine/index.js';
-import type { MemberConfig } from './config.js';
-import type { ProcessContext } from './context.js';
+import type { Program, Simulator } from '../../engine/index.ts';
+import type { MemberConfig } from './config.ts';
+import type { ProcessContext } from './context.ts';
 
 /** CPU time that TLS costs a member on one kind of connections, µs. */
 export interface TlsCosts {

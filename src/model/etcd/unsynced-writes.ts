@@ -6,8 +6,8 @@
  * Raft's MemoryStorage stands for the WAL's contents. `decisions` are hooks at which seeded bugs store something else.
  */
 
-import type { MemoryStorage } from '../raft/memory-storage.js';
-import type { MemberDecisions, WalWrite } from './decisions.js';
+import type { MemoryStorage } from '../raft/memory-storage.ts';
+import type { MemberDecisions, WalWrite } from './decisions.ts';
 
 export type { WalWrite };
 

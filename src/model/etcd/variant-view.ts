@@ -3,11 +3,11 @@
  * state, the view has times that etcd does not track, such as when each follower last acknowledged a heartbeat.
  */
 
-import type { Stream } from '../../engine/index.js';
-import type { Raft } from '../raft/raft.js';
-import type { MemberId, Message } from '../raft/types.js';
-import { type DecidingProcess, ROLE_OF_STATE } from './decisions.js';
-import type { FollowerView, VariantMember } from './variant.js';
+import type { Stream } from '../../engine/index.ts';
+import type { Raft } from '../raft/raft.ts';
+import type { MemberId, Message } from '../raft/types.ts';
+import { type DecidingProcess, ROLE_OF_STATE } from './decisions.ts';
+import type { FollowerView, VariantMember } from './variant.ts';
 
 /**
  * When each heartbeat was sent, on the leader's clock. A response maps to the time of the heartbeat that it answers.

@@ -4,7 +4,7 @@
  * stored.
  */
 
-import type { OptionDeclarations, OptionValues, Stream } from '../../engine/index.js';
+import type { OptionDeclarations, OptionValues, Stream } from '../../engine/index.ts';
 
 /**
  * A change to Raft or to an etcd member: some of its decisions, replaced. All members of a cluster run the same variant.

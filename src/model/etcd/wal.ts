@@ -3,10 +3,10 @@
  * system calls (`onWritten`), the disk's flush (`onDisk`), and the wait for a core (`onSaved`). `program` spends the CPU time.
  */
 
-import type { ProcessContext } from './context.js';
-import { ETCD_RELEASES } from './release.js';
-import type { Syncer } from './syncer.js';
-import { UnsyncedWrites } from './unsynced-writes.js';
+import type { ProcessContext } from './context.ts';
+import { ETCD_RELEASES } from './release.ts';
+import type { Syncer } from './syncer.ts';
+import { UnsyncedWrites } from './unsynced-writes.ts';
 
 /** Record framing of one entry in the WAL: length, CRC, type, raft entry header. */
 export const WAL_RECORD_OVERHEAD_BYTES = 40;

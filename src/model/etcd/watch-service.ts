@@ -3,12 +3,12 @@
  * themselves are in `WatchHub`, which has no clock.
  */
 
-import type { Stream } from '../../engine/index.js';
-import type { ResponseHeader, WatchRequest, WatchResponse } from '../api/index.js';
-import type { Backend } from './backend.js';
-import type { ProcessContext } from './context.js';
-import { type MvccStore, WatchHub } from './storage/index.js';
-import { NEGLIGIBLE_US } from './wal.js';
+import type { Stream } from '../../engine/index.ts';
+import type { ResponseHeader, WatchRequest, WatchResponse } from '../api/index.ts';
+import type { Backend } from './backend.ts';
+import type { ProcessContext } from './context.ts';
+import { type MvccStore, WatchHub } from './storage/index.ts';
+import { NEGLIGIBLE_US } from './wal.ts';
 
 /** How often etcd looks for watchers that start in the past. Source: storage/mvcc (watchResyncPeriod). */
 const SYNC_US = 100_000;

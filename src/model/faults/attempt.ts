@@ -8,7 +8,7 @@
  * and `done` once the learner has all data.
  */
 
-import type { OperationState } from './fault.js';
+import type { OperationState } from './fault.ts';
 
 export type FaultOutcome = 'done' | 'unfinished' | 'not-injected';
 

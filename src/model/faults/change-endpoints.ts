@@ -1,5 +1,5 @@
-import { type Process, sleep, spawn } from '../../engine/index.js';
-import { fault } from './fault.js';
+import { type Process, sleep, spawn } from '../../engine/index.ts';
+import { fault } from './fault.ts';
 
 /** A rolling restart of the API servers with a new `--etcd-servers`. */
 export const changeEndpoints = fault({

@@ -5,10 +5,10 @@
  * function withdraws the record.
  */
 
-import { type Member, refusedChange } from '../etcd/index.js';
-import { leaderOf, mostAdvanced } from './cluster-state.js';
-import { type FaultEnv, fault, NO_LEADER } from './fault.js';
-import { refusedByRecipient } from './maintenance-request.js';
+import { type Member, refusedChange } from '../etcd/index.ts';
+import { leaderOf, mostAdvanced } from './cluster-state.ts';
+import { type FaultEnv, fault, NO_LEADER } from './fault.ts';
+import { refusedByRecipient } from './maintenance-request.ts';
 
 export const changeMembers = fault({
   name: 'change-members',

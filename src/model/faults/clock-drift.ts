@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** The member's heartbeats, election timeouts and leases follow its clock. */
 export const clockDrift = fault({

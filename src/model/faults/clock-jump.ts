@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** Certificates of kubeadm are valid for a year from the day on which they are made. */
 const DAY_US = 24 * 3600e6;

@@ -3,7 +3,7 @@
  * change, use it to choose whom to ask, and to confirm their effect.
  */
 
-import type { Member } from '../etcd/index.js';
+import type { Member } from '../etcd/index.ts';
 
 /** The leader of the highest term. A member that hangs or is cut off may still consider itself the leader of an earlier term. */
 export function leaderOf(members: readonly Member[]): Member | undefined {

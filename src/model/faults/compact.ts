@@ -1,5 +1,5 @@
-import { fault } from './fault.js';
-import { requestMaintenance } from './maintenance-request.js';
+import { fault } from './fault.ts';
+import { requestMaintenance } from './maintenance-request.ts';
 
 export const compact = fault({
   name: 'compact',

@@ -1,4 +1,4 @@
-import type { ChoiceConfig } from '../../engine/index.js';
+import type { ChoiceConfig } from '../../engine/index.ts';
 
 /** A member's name, or a role, which is resolved each time the fault is injected. `follower` is the first follower by id. */
 export type FaultTarget = 'leader' | 'follower' | (string & {});

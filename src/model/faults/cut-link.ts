@@ -1,8 +1,8 @@
-import type { Member } from '../etcd/index.js';
-import type { NetworkApi } from '../network/index.js';
-import type { Traffic } from '../network/types.js';
-import { fault } from './fault.js';
-import { startingWith } from './operator.js';
+import type { Member } from '../etcd/index.ts';
+import type { NetworkApi } from '../network/index.ts';
+import type { Traffic } from '../network/types.ts';
+import { fault } from './fault.ts';
+import { startingWith } from './operator.ts';
 
 /**
  * Model: `direction: in` drops every packet to the member, which also stops the connections that the member opens. A firewall rule

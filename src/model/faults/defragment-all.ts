@@ -1,9 +1,9 @@
-import { type Process, spawn, wait } from '../../engine/index.js';
-import type { Member } from '../etcd/index.js';
-import { isListed } from './cluster-state.js';
-import { requestDefragmentation } from './defragment.js';
-import { type FaultEnv, fault } from './fault.js';
-import { startingWith } from './operator.js';
+import { type Process, spawn, wait } from '../../engine/index.ts';
+import type { Member } from '../etcd/index.ts';
+import { isListed } from './cluster-state.ts';
+import { requestDefragmentation } from './defragment.ts';
+import { type FaultEnv, fault } from './fault.ts';
+import { startingWith } from './operator.ts';
 
 export const defragmentAll = fault({
   name: 'defragment-all',

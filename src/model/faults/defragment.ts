@@ -1,8 +1,8 @@
-import type { Member } from '../etcd/index.js';
-import type { Answered } from '../etcd/maintenance.js';
-import { isResponsive } from './cluster-state.js';
-import { type FaultEnv, fault } from './fault.js';
-import { refusedByRecipient } from './maintenance-request.js';
+import type { Member } from '../etcd/index.ts';
+import type { Answered } from '../etcd/maintenance.ts';
+import { isResponsive } from './cluster-state.ts';
+import { type FaultEnv, fault } from './fault.ts';
+import { refusedByRecipient } from './maintenance-request.ts';
 
 export const defragment = fault({
   name: 'defragment',

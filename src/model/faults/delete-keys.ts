@@ -1,7 +1,7 @@
-import { oldKeyFinder } from '../etcd/etcdctl.js';
-import { mostAdvanced } from './cluster-state.js';
-import { fault } from './fault.js';
-import { requestMaintenance } from './maintenance-request.js';
+import { oldKeyFinder } from '../etcd/etcdctl.ts';
+import { mostAdvanced } from './cluster-state.ts';
+import { fault } from './fault.ts';
+import { requestMaintenance } from './maintenance-request.ts';
 
 export const deleteKeys = fault({
   name: 'delete-keys',

@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** Source: tc netem delay. */
 export const egressDelay = fault({

@@ -1,4 +1,4 @@
-import type { FaultEffect } from './effect.js';
+import type { FaultEffect } from './effect.ts';
 
 /** One injection of a fault. */
 export interface Injection {

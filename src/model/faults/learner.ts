@@ -4,11 +4,11 @@
  * the operation has begun or is done.
  */
 
-import { type Process, sleep, spawn } from '../../engine/index.js';
-import { type Member, refusedChange } from '../etcd/index.js';
-import { isListed, leaderOf, mostAdvanced } from './cluster-state.js';
-import { type FaultEnv, fault } from './fault.js';
-import { replaceMachine, retryUntil, until } from './operator.js';
+import { type Process, sleep, spawn } from '../../engine/index.ts';
+import { type Member, refusedChange } from '../etcd/index.ts';
+import { isListed, leaderOf, mostAdvanced } from './cluster-state.ts';
+import { type FaultEnv, fault } from './fault.ts';
+import { replaceMachine, retryUntil, until } from './operator.ts';
 
 /** How often kubeadm asks for a promotion. Source: kubeadm, constants.go (EtcdAPICallRetryInterval). */
 export const PROMOTION_RETRY_US = 500_000;

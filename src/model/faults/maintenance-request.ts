@@ -6,11 +6,11 @@
  * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
  */
 
-import { ALREADY_COMPACTED, refusedAsLearner } from '../etcd/etcdctl.js';
-import type { Member } from '../etcd/index.js';
-import type { Answered, Maintenance } from '../etcd/maintenance.js';
-import { mostAdvanced } from './cluster-state.js';
-import { CONNECTION_REFUSED, type FaultEnv } from './fault.js';
+import { ALREADY_COMPACTED, refusedAsLearner } from '../etcd/etcdctl.ts';
+import type { Member } from '../etcd/index.ts';
+import type { Answered, Maintenance } from '../etcd/maintenance.ts';
+import { mostAdvanced } from './cluster-state.ts';
+import { CONNECTION_REFUSED, type FaultEnv } from './fault.ts';
 
 interface MaintenanceRequest {
   readonly send: (maintenance: Maintenance, answered: Answered) => void;

@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** The messages are lost above TCP, as if a buffer were full. */
 export const messageLoss = fault({

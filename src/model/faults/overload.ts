@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** The load generator also reads these options, since it has to write the value before the run. */
 export const OVERLOAD_OPTIONS = {

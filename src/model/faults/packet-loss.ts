@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** The packets are lost below TCP (tc netem loss), so connections stall until they are sent again. */
 export const packetLoss = fault({

@@ -5,9 +5,9 @@
  * Example: `{ action: partition, target: [m4, m5] }` drops the packets between those two and m1, m2 and m3.
  */
 
-import { leaderOf } from './cluster-state.js';
-import { blockAll, type Cut, type CutOptions, cutsAround, DIRECTION } from './cut-link.js';
-import { type FaultEnv, fault } from './fault.js';
+import { leaderOf } from './cluster-state.ts';
+import { blockAll, type Cut, type CutOptions, cutsAround, DIRECTION } from './cut-link.ts';
+import { type FaultEnv, fault } from './fault.ts';
 
 const EFFECTS = { peers: 'no-peers', clients: 'no-clients', all: 'no-network' } as const;
 

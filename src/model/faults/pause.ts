@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** The stopped member's kernel still acknowledges packets. */
 export const pause = fault({

@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** Without power, connections are not closed, so peers see only silence. */
 export const powerOff = fault({

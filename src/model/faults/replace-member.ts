@@ -4,11 +4,11 @@
  * is done.
  */
 
-import { type Process, spawn } from '../../engine/index.js';
-import { type Member, refusedChange } from '../etcd/index.js';
-import { isListed, isResponsive, leaderOf } from './cluster-state.js';
-import { type FaultEnv, fault } from './fault.js';
-import { replaceMachine, retryUntil, until } from './operator.js';
+import { type Process, spawn } from '../../engine/index.ts';
+import { type Member, refusedChange } from '../etcd/index.ts';
+import { isListed, isResponsive, leaderOf } from './cluster-state.ts';
+import { type FaultEnv, fault } from './fault.ts';
+import { replaceMachine, retryUntil, until } from './operator.ts';
 
 /** How long an operator waits for a leader to hand over. */
 export const HAND_OVER_US = 7_000_000;

@@ -1,6 +1,6 @@
-import { spawn } from '../../engine/index.js';
-import { fault } from './fault.js';
-import { FLAGS, restart } from './operator.js';
+import { spawn } from '../../engine/index.ts';
+import { fault } from './fault.ts';
+import { FLAGS, restart } from './operator.ts';
 
 export const restartMember = fault({
   name: 'restart',

@@ -1,8 +1,8 @@
-import { type Process, sleep, spawn } from '../../engine/index.js';
-import type { Member } from '../etcd/index.js';
-import { isListed } from './cluster-state.js';
-import { fault } from './fault.js';
-import { FLAGS, restart, startingWith } from './operator.js';
+import { type Process, sleep, spawn } from '../../engine/index.ts';
+import type { Member } from '../etcd/index.ts';
+import { isListed } from './cluster-state.ts';
+import { fault } from './fault.ts';
+import { FLAGS, restart, startingWith } from './operator.ts';
 
 export const rollingRestart = fault({
   name: 'rolling-restart',

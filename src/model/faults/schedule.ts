@@ -14,14 +14,14 @@ import {
   optionValues,
   type Process,
   spawn,
-} from '../../engine/index.js';
-import type { Member } from '../etcd/index.js';
-import { FaultAttempt } from './attempt.js';
-import type { FaultConfig } from './config.js';
-import type { FaultEvent, Injection } from './events.js';
-import { effectOf, type Fault, type FaultEnv, isEndedBy, type Remedy } from './fault.js';
-import { until } from './operator.js';
-import { type FaultHit, hitsOf } from './targets.js';
+} from '../../engine/index.ts';
+import type { Member } from '../etcd/index.ts';
+import { FaultAttempt } from './attempt.ts';
+import type { FaultConfig } from './config.ts';
+import type { FaultEvent, Injection } from './events.ts';
+import { effectOf, type Fault, type FaultEnv, isEndedBy, type Remedy } from './fault.ts';
+import { until } from './operator.ts';
+import { type FaultHit, hitsOf } from './targets.ts';
 
 /**
  * How many of one fault's open attempts are inspected during the run; the latest ones. A repeated operation that keeps getting lost

@@ -1,5 +1,5 @@
-import { meanUs } from '../../engine/index.js';
-import { fault } from './fault.js';
+import { meanUs } from '../../engine/index.ts';
+import { fault } from './fault.ts';
 
 export const slowDisk = fault({
   name: 'slow-disk',

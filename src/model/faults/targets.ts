@@ -5,12 +5,12 @@
  * The *side* is the targets, or all hosts in their zones; a split cuts these hosts off from the rest.
  */
 
-import { invariant, type OptionDeclarations, type OptionValues } from '../../engine/index.js';
-import type { Member } from '../etcd/index.js';
-import { leaderOf } from './cluster-state.js';
-import type { FaultConfig } from './config.js';
-import type { Injection } from './events.js';
-import type { Fault, FaultEnv } from './fault.js';
+import { invariant, type OptionDeclarations, type OptionValues } from '../../engine/index.ts';
+import type { Member } from '../etcd/index.ts';
+import { leaderOf } from './cluster-state.ts';
+import type { FaultConfig } from './config.ts';
+import type { Injection } from './events.ts';
+import type { Fault, FaultEnv } from './fault.ts';
 
 export interface FaultHit extends Partial<Pick<Injection, 'effect' | 'unreachable'>>, Pick<FaultEnv, 'side'> {
   readonly member: Member;

@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault } from './fault.ts';
 
 /** The connections close as in a crash. Some of the write's records reach the disk, and the last of these is incomplete. */
 export const tornWrite = fault({

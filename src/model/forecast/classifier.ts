@@ -4,9 +4,9 @@
  * file, with its path for error messages.
  */
 
-import { exp } from '../../engine/index.js';
-import { COUNTERS, type Features, type LeaderCondition, STATES } from './features.js';
-import { BadModel, type ModelNode } from './model-node.js';
+import { exp } from '../../engine/index.ts';
+import { COUNTERS, type Features, type LeaderCondition, STATES } from './features.ts';
+import { BadModel, type ModelNode } from './model-node.ts';
 
 /** Estimates from a leader's rates which state it is in. */
 export interface Classifier {

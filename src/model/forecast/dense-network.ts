@@ -3,9 +3,9 @@
  * counters.
  */
 
-import { type Classifier, checkClasses, checkFeatures, featureIndexes, softmax } from './classifier.js';
-import { BadModel, type ModelNode } from './model-node.js';
-import { standardise } from './standardisation.js';
+import { type Classifier, checkClasses, checkFeatures, featureIndexes, softmax } from './classifier.ts';
+import { BadModel, type ModelNode } from './model-node.ts';
+import { standardise } from './standardisation.ts';
 
 interface Layer {
   /** One row per input, one column per output. */

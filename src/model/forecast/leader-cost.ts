@@ -14,8 +14,8 @@
  * 41 ms. While m1 has an added delay of 300 ms, it costs 601 ms, and m3 costs 21 ms, since m2 then completes its quorum.
  */
 
-import type { MemberLatency, RoundSample } from './member-latency.js';
-import type { PeerRtts } from './peer-rtts.js';
+import type { MemberLatency, RoundSample } from './member-latency.ts';
+import type { PeerRtts } from './peer-rtts.ts';
 
 /** What the scrapes have shown of one member. */
 export interface ScrapedMember {

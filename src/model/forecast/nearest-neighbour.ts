@@ -3,10 +3,10 @@
  * training sample: the rates of the leader's counters between two scrapes, and its true state.
  */
 
-import { type Classifier, checkFeatures, featureIndexes } from './classifier.js';
-import { COUNTERS, type Features, type LeaderCondition } from './features.js';
-import { BadModel, type ModelNode } from './model-node.js';
-import { standardisation, standardise } from './standardisation.js';
+import { type Classifier, checkFeatures, featureIndexes } from './classifier.ts';
+import { COUNTERS, type Features, type LeaderCondition } from './features.ts';
+import { BadModel, type ModelNode } from './model-node.ts';
+import { standardisation, standardise } from './standardisation.ts';
 
 const NEIGHBOURS = 5;
 

@@ -10,7 +10,7 @@
  * Source: etcd, rafthttp/probing_status.go; xiang90/probing.
  */
 
-import type { MetricSample } from '../metrics/index.js';
+import type { MetricSample } from '../metrics/index.ts';
 
 /** A report has two values: a probe over an open connection takes one RTT, and a probe over a new connection takes two. */
 const VALUES_PER_REPORT = 2;

@@ -1,10 +1,10 @@
-import { jsonProblem } from '../../words/json-problem.js';
-import { type Classifier, MODEL_FORMAT } from './classifier.js';
-import { readDenseNetwork } from './dense-network.js';
-import { BadModel, ModelNode } from './model-node.js';
-import { readNearestNeighbour } from './nearest-neighbour.js';
-import { readThresholdRule } from './threshold-rule.js';
-import { readXgboostModel } from './xgboost-model.js';
+import { jsonProblem } from '../../words/json-problem.ts';
+import { type Classifier, MODEL_FORMAT } from './classifier.ts';
+import { readDenseNetwork } from './dense-network.ts';
+import { BadModel, ModelNode } from './model-node.ts';
+import { readNearestNeighbour } from './nearest-neighbour.ts';
+import { readThresholdRule } from './threshold-rule.ts';
+import { readXgboostModel } from './xgboost-model.ts';
 
 /**
  * Reads a trained classifier of the leader's state: XGBoost's own JSON, a dense network, a threshold rule, or the training

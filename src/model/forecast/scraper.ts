@@ -1,6 +1,6 @@
-import type { Simulator } from '../../engine/index.js';
-import { SCRAPE_REQUEST_BYTES, type ScrapeAnswer, type ScrapeRequest } from '../metrics/index.js';
-import type { ConnectionEnd, NetworkApi } from '../network/index.js';
+import type { Simulator } from '../../engine/index.ts';
+import { SCRAPE_REQUEST_BYTES, type ScrapeAnswer, type ScrapeRequest } from '../metrics/index.ts';
+import type { ConnectionEnd, NetworkApi } from '../network/index.ts';
 
 interface ScraperParts {
   readonly simulator: Simulator;

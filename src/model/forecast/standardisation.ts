@@ -2,8 +2,8 @@
  * Scales a classifier's features, which are rates of Prometheus counters: (log(1 + rate) - mean) / deviation.
  */
 
-import { log } from '../../engine/index.js';
-import { COUNTERS, type Features } from './features.js';
+import { log } from '../../engine/index.ts';
+import { COUNTERS, type Features } from './features.ts';
 
 /** Mean and standard deviation of log(1 + rate) over a training set, one per feature. */
 export interface Standardisation {

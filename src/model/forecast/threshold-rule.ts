@@ -3,9 +3,9 @@
  * sent to clients, and slow applies.
  */
 
-import { type Classifier, checkFeatures } from './classifier.js';
-import type { Features, LeaderCondition } from './features.js';
-import { BadModel, type ModelNode } from './model-node.js';
+import { type Classifier, checkFeatures } from './classifier.ts';
+import type { Features, LeaderCondition } from './features.ts';
+import { BadModel, type ModelNode } from './model-node.ts';
 
 /** Positions in `COUNTERS` of the two features that the rule looks at. */
 export const CLIENT_BYTES = 1;

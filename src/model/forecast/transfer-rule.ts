@@ -15,7 +15,7 @@
  * window then has 16 rounds, in which m1 costs 85 ms or more on average, so m2 stays the leader.
  */
 
-import { type CostContext, leaderCostUs, type ScrapedMember } from './leader-cost.js';
+import { type CostContext, leaderCostUs, type ScrapedMember } from './leader-cost.ts';
 
 /** Leadership leaves if the leader costs this many times as much as another member. Jitter and load rarely cause such a difference. */
 const LEAVE_FACTOR = 1.5;

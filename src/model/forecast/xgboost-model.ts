@@ -3,9 +3,9 @@
  * rates of its counters. `counterIndexes` maps the model's order of features to that of `COUNTERS`.
  */
 
-import { type Classifier, checkClasses, checkFeatures, featureIndexes, softmax } from './classifier.js';
-import { COUNTERS, type Features } from './features.js';
-import { BadModel, type ModelNode } from './model-node.js';
+import { type Classifier, checkClasses, checkFeatures, featureIndexes, softmax } from './classifier.ts';
+import { COUNTERS, type Features } from './features.ts';
+import { BadModel, type ModelNode } from './model-node.ts';
 
 /** A decision tree as arrays indexed by node. Node 0 is the root; the children of a leaf are -1. */
 interface Tree {

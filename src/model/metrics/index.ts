@@ -1,2 +1,2 @@
-export * from './registry.js';
-export * from './scrape.js';
+export * from './registry.ts';
+export * from './scrape.ts';

@@ -1,4 +1,4 @@
-import type { MetricSample } from './registry.js';
+import type { MetricSample } from './registry.ts';
 
 /** A scrape: a monitoring system asks a process for its /metrics over HTTP. */
 export interface ScrapeRequest {

@@ -6,10 +6,10 @@
  * and may overtake the unsent part of a long message on another HTTP/2 stream.
  */
 
-import { type Handler, NumberPairs, type Simulator } from '../../engine/index.js';
-import { LOST } from './netem.js';
-import type { Direction, RttEstimate, Sender, Window } from './sender.js';
-import { MIN_OFFLOAD_SEGMENTS, MIN_RTO_US, SEGMENT_BYTES } from './tcp.js';
+import { type Handler, NumberPairs, type Simulator } from '../../engine/index.ts';
+import { LOST } from './netem.ts';
+import type { Direction, RttEstimate, Sender, Window } from './sender.ts';
+import { MIN_OFFLOAD_SEGMENTS, MIN_RTO_US, SEGMENT_BYTES } from './tcp.ts';
 
 /**
  * TCP on a path that loses nothing. A message costs one event, its arrival, which is computed when the message is sent.

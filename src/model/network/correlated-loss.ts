@@ -4,8 +4,8 @@
  * so a small ratio loses far fewer packets than it says. The model copies that weakness, so that a tc command keeps its meaning.
  */
 
-import { Streams } from '../../engine/index.js';
-import type { NetemConfig } from './types.js';
+import { Streams } from '../../engine/index.ts';
+import type { NetemConfig } from './types.ts';
 
 export const FIRST_LOSS_VARIATE = 0.5;
 

@@ -1,10 +1,10 @@
-import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
-import { End } from './connection.js';
-import type { Socket } from './host.js';
-import { LOST } from './netem.js';
-import type { Path } from './path.js';
-import { MAX_RTO_US, rtoUs, SYN_RETRIES, SYN_RTO_US } from './tcp.js';
-import type { CloseReason, DialOptions, Owner } from './types.js';
+import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.ts';
+import { End } from './connection.ts';
+import type { Socket } from './host.ts';
+import { LOST } from './netem.ts';
+import type { Path } from './path.ts';
+import { MAX_RTO_US, rtoUs, SYN_RETRIES, SYN_RTO_US } from './tcp.ts';
+import type { CloseReason, DialOptions, Owner } from './types.ts';
 
 /** After TCP's own handshake, each round trip is retried as often as ordinary data. */
 const DATA_RETRIES = 15;

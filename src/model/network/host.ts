@@ -1,7 +1,7 @@
-import type { Streams } from '../../engine/index.js';
-import { Line } from './line.js';
-import { Netem } from './netem.js';
-import type { ConnectionEnd, HostConfig, Owner, Port } from './types.js';
+import type { Streams } from '../../engine/index.ts';
+import { Line } from './line.ts';
+import { Netem } from './netem.ts';
+import type { ConnectionEnd, HostConfig, Owner, Port } from './types.ts';
 
 /** @param purpose what the dialling side says about the connection, such as the path of an HTTP request */
 export type Accept = (end: ConnectionEnd<never, never>, purpose?: string) => void;

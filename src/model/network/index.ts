@@ -1,3 +1,3 @@
-export { Network, type NetworkApi } from './network.js';
-export { INITIAL_WINDOW_BYTES, SEGMENT_BYTES } from './tcp.js';
-export * from './types.js';
+export { Network, type NetworkApi } from './network.ts';
+export { INITIAL_WINDOW_BYTES, SEGMENT_BYTES } from './tcp.ts';
+export * from './types.ts';

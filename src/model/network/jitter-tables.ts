@@ -1,5 +1,5 @@
-import { exp, pow } from '../../engine/index.js';
-import type { NetemConfig } from './types.js';
+import { exp, pow } from '../../engine/index.ts';
+import type { NetemConfig } from './types.ts';
 
 /**
  * tc-netem's distribution tables: inverse distribution functions in units of the jitter, 4096 steps, cut at +-4.

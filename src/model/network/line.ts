@@ -1,4 +1,4 @@
-import { packetsOf, WIRE_OVERHEAD_BYTES } from './tcp.js';
+import { packetsOf, WIRE_OVERHEAD_BYTES } from './tcp.ts';
 
 /** A connection's packets at its host's interface: the times at which the last two of them leave. */
 export class Flow {

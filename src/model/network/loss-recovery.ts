@@ -4,9 +4,9 @@
  * full one. A retransmission or timeout is *spurious* if the original packet was only late.
  */
 
-import type { Scoreboard } from './scoreboard.js';
-import type { Window } from './sender.js';
-import { SEGMENT_BYTES } from './tcp.js';
+import type { Scoreboard } from './scoreboard.ts';
+import type { Window } from './sender.ts';
+import { SEGMENT_BYTES } from './tcp.ts';
 
 /** What one acknowledgement has told the sender. */
 export interface Feedback {

@@ -5,12 +5,12 @@
  * rate of its own. A *flow* records when the latest packets of one connection leave that wire.
  */
 
-import { NumberPairs, type Stream, type Streams } from '../../engine/index.js';
-import { correlated, FIRST_LOSS_VARIATE } from './correlated-loss.js';
-import { jitterTable, TABLE_SIZE } from './jitter-tables.js';
-import type { Flow, Line } from './line.js';
-import { HEADER_BYTES, packetsOf, SEGMENT_BYTES } from './tcp.js';
-import type { NetemConfig } from './types.js';
+import { NumberPairs, type Stream, type Streams } from '../../engine/index.ts';
+import { correlated, FIRST_LOSS_VARIATE } from './correlated-loss.ts';
+import { jitterTable, TABLE_SIZE } from './jitter-tables.ts';
+import type { Flow, Line } from './line.ts';
+import { HEADER_BYTES, packetsOf, SEGMENT_BYTES } from './tcp.ts';
+import type { NetemConfig } from './types.ts';
 
 /** Returned instead of a time if a packet was dropped. */
 export const LOST = -1;

@@ -1,11 +1,11 @@
-import { Disturbances, type DisturbedSettings, invariant, type Simulator, type Worse } from '../../engine/index.js';
-import { Dial } from './dial.js';
-import { type Accept, Host, type Socket } from './host.js';
-import { LOST } from './netem.js';
-import { Path } from './path.js';
-import { packetBytesOf } from './tcp.js';
-import type { DialOptions, EgressDisturbance, HostConfig, NetemConfig, NetworkConfig, Owner, Port } from './types.js';
-import { TRAFFIC, type Traffic } from './types.js';
+import { Disturbances, type DisturbedSettings, invariant, type Simulator, type Worse } from '../../engine/index.ts';
+import { Dial } from './dial.ts';
+import { type Accept, Host, type Socket } from './host.ts';
+import { LOST } from './netem.ts';
+import { Path } from './path.ts';
+import { packetBytesOf } from './tcp.ts';
+import type { DialOptions, EgressDisturbance, HostConfig, NetemConfig, NetworkConfig, Owner, Port } from './types.ts';
+import { TRAFFIC, type Traffic } from './types.ts';
 
 /** For each setting, the worse value is the one that delays, loses or reorders more packets. */
 const WORSE_EGRESS: Worse<EgressDisturbance> = {

@@ -13,12 +13,12 @@ import {
   type Sampler,
   type Simulator,
   sampler,
-} from '../../engine/index.js';
-import type { Host } from './host.js';
-import type { Flow } from './line.js';
-import { LOST, Netem } from './netem.js';
-import { LOOPBACK_US, packetBytesOf } from './tcp.js';
-import type { NetemConfig, NetworkConfig, Port } from './types.js';
+} from '../../engine/index.ts';
+import type { Host } from './host.ts';
+import type { Flow } from './line.ts';
+import { LOST, Netem } from './netem.ts';
+import { LOOPBACK_US, packetBytesOf } from './tcp.ts';
+import type { NetemConfig, NetworkConfig, Port } from './types.ts';
 
 export interface ByteCount {
   bytes: number;

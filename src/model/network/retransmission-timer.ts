@@ -1,6 +1,6 @@
-import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
-import type { RttEstimate } from './sender.js';
-import { BREAK_AFTER_US, kernelExpiryUs, TIMER_SLACK_US } from './tcp.js';
+import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.ts';
+import type { RttEstimate } from './sender.ts';
+import { BREAK_AFTER_US, kernelExpiryUs, TIMER_SLACK_US } from './tcp.ts';
 
 interface TimerParts {
   readonly rtt: RttEstimate;

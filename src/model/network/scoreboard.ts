@@ -1,5 +1,5 @@
-import type { RttEstimate } from './sender.js';
-import { DUPLICATE_THRESHOLD, packetsOf, SEGMENT_BYTES } from './tcp.js';
+import type { RttEstimate } from './sender.ts';
+import { DUPLICATE_THRESHOLD, packetsOf, SEGMENT_BYTES } from './tcp.ts';
 
 /** The payload of a packet as it was first sent. */
 export interface Segment {

@@ -1,4 +1,4 @@
-import { Fifo } from '../../engine/index.js';
+import { Fifo } from '../../engine/index.ts';
 
 /** A message, or what is left of it. */
 interface Unsent {

@@ -3,10 +3,10 @@
  * `CleanSender` while the path is *clean* (loses nothing), and `PacketSender`, which simulates each packet, otherwise.
  */
 
-import { Flow } from './line.js';
-import type { Path } from './path.js';
-import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES, rtoUs, SEGMENT_BYTES } from './tcp.js';
-import type { TransferListener } from './types.js';
+import { Flow } from './line.ts';
+import type { Path } from './path.ts';
+import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES, rtoUs, SEGMENT_BYTES } from './tcp.ts';
+import type { TransferListener } from './types.ts';
 
 /** Sends the messages of one direction of a connection, so that they arrive in order. */
 export interface Sender {

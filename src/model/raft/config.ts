@@ -1,5 +1,5 @@
-import { invariant } from '../../engine/index.js';
-import { isStorageThread, type MemberId, NONE, type RaftConfig, type Storage } from './types.js';
+import { invariant } from '../../engine/index.ts';
+import { isStorageThread, type MemberId, NONE, type RaftConfig, type Storage } from './types.ts';
 
 /**
  * The settings of etcd 3.5 and later, except for those in `overrides`.

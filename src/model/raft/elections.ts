@@ -3,14 +3,14 @@
  * or plug-in can replace. `raft.publish` reports to observers, and `raft.cause` tells them why a role has changed.
  */
 
-import { violated } from '../../engine/index.js';
-import type { RoleCause } from './events.js';
-import { newMessage } from './message.js';
-import { jointIds } from './quorum/joint.js';
-import type { Raft } from './raft.js';
-import { appendEmptyEntry, broadcastAppend } from './replication.js';
-import { CAMPAIGN_TRANSFER } from './rules.js';
-import { hex, type MemberId, type Message, NONE, type RaftState } from './types.js';
+import { violated } from '../../engine/index.ts';
+import type { RoleCause } from './events.ts';
+import { newMessage } from './message.ts';
+import { jointIds } from './quorum/joint.ts';
+import type { Raft } from './raft.ts';
+import { appendEmptyEntry, broadcastAppend } from './replication.ts';
+import { CAMPAIGN_TRANSFER } from './rules.ts';
+import { hex, type MemberId, type Message, NONE, type RaftState } from './types.ts';
 
 /** Time passes: a follower that no longer hears from a leader campaigns, and a leader sends heartbeats. */
 export function tick(raft: Raft): void {

@@ -1,4 +1,4 @@
-import type { Entry } from './types.js';
+import type { Entry } from './types.ts';
 
 /**
  * Size of an entry as raftpb encodes it, bytes. Term and index are always encoded, data if there is any (even an empty

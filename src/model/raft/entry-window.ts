@@ -1,6 +1,6 @@
-import { violated } from '../../engine/index.js';
-import { encodedBytes } from './entry-size.js';
-import type { Entry } from './types.js';
+import { violated } from '../../engine/index.ts';
+import { encodedBytes } from './entry-size.ts';
+import type { Entry } from './types.ts';
 
 /**
  * Consecutive entries [offset, end). The window grows at the end and can be cut at both ends.

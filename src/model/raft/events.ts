@@ -1,5 +1,5 @@
-import type { MemberState } from './member-state.js';
-import type { Entry, MemberId, Message, MessageType, RaftState } from './types.js';
+import type { MemberState } from './member-state.ts';
+import type { Entry, MemberId, Message, MessageType, RaftState } from './types.ts';
 
 /** Why a member campaigns, or became a follower. */
 export type RoleCause =

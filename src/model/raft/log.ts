@@ -1,8 +1,8 @@
-import { violated } from '../../engine/index.js';
-import { totalEncodedBytes } from './entry-size.js';
-import { NO_ENTRIES } from './message.js';
-import type { Entry, LogLine, Snapshot, Storage, StorageMiss } from './types.js';
-import { Unstable } from './unstable.js';
+import { violated } from '../../engine/index.ts';
+import { totalEncodedBytes } from './entry-size.ts';
+import { NO_ENTRIES } from './message.ts';
+import type { Entry, LogLine, Snapshot, Storage, StorageMiss } from './types.ts';
+import { Unstable } from './unstable.ts';
 
 /**
  * A node's whole log: what storage holds, the unstable part on top, and how far it is committed and applied.

@@ -1,8 +1,8 @@
-import { violated } from '../../engine/index.js';
-import { checkConfig } from './config.js';
-import { RaftLog } from './log.js';
-import { ReadOnly } from './read-only.js';
-import { ProgressTracker } from './tracker/progress-tracker.js';
+import { violated } from '../../engine/index.ts';
+import { checkConfig } from './config.ts';
+import { RaftLog } from './log.ts';
+import { ReadOnly } from './read-only.ts';
+import { ProgressTracker } from './tracker/progress-tracker.ts';
 import {
   hex,
   type LogLevel,
@@ -12,7 +12,7 @@ import {
   NONE,
   type RaftConfig,
   type RaftState,
-} from './types.js';
+} from './types.ts';
 
 /** What one member knows: its log, term, vote, role and peers. Raft's decisions (rules.ts) read this state. */
 export class MemberState {

@@ -3,18 +3,18 @@
  * `raft.rules` holds the decisions that a test or plug-in can replace.
  */
 
-import { violated } from '../../engine/index.js';
-import { type ChangeContext, enterJoint, leaveJoint, type Membership, simple } from './confchange/changer.js';
-import { kindOf, leavesAutomatically } from './confchange/conf-change.js';
-import { restore } from './confchange/restore.js';
-import { zeroIsUnlimited } from './config.js';
-import { becomeFollower } from './elections.js';
-import type { RaftLog } from './log.js';
-import { isVoter } from './quorum/joint.js';
-import type { Raft } from './raft.js';
-import { broadcastAppend } from './replication.js';
-import { describeConfiguration, toConfState } from './tracker/configuration.js';
-import { type ConfChangeV2, type ConfState, type Entry, NONE } from './types.js';
+import { violated } from '../../engine/index.ts';
+import { type ChangeContext, enterJoint, leaveJoint, type Membership, simple } from './confchange/changer.ts';
+import { kindOf, leavesAutomatically } from './confchange/conf-change.ts';
+import { restore } from './confchange/restore.ts';
+import { zeroIsUnlimited } from './config.ts';
+import { becomeFollower } from './elections.ts';
+import type { RaftLog } from './log.ts';
+import { isVoter } from './quorum/joint.ts';
+import type { Raft } from './raft.ts';
+import { broadcastAppend } from './replication.ts';
+import { describeConfiguration, toConfState } from './tracker/configuration.ts';
+import { type ConfChangeV2, type ConfState, type Entry, NONE } from './types.ts';
 
 export function changeContext(raft: Raft): ChangeContext {
   const { maxInflightMsgs, maxInflightBytes } = raft.config;

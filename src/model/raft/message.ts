@@ -1,4 +1,4 @@
-import { type Entry, type MemberId, type Message, type MessageType, NONE } from './types.js';
+import { type Entry, type MemberId, type Message, type MessageType, NONE } from './types.ts';
 
 export const NO_ENTRIES = emptyList<Entry>();
 export const NO_MESSAGES = emptyList<Message>();

@@ -1,11 +1,11 @@
-import { violated } from '../../engine/index.js';
-import { zeroIsUnlimited } from './config.js';
-import { factsOf, type RaftFacts, type RaftStep, type RoleCause } from './events.js';
-import { MemberState } from './member-state.js';
-import { NO_ENTRIES, NO_MESSAGES, newMessage, withMessage } from './message.js';
-import { ReadOnly } from './read-only.js';
-import { etcdRules, type RaftRules } from './rules.js';
-import { type Message, NONE, type RaftConfig, type ReadState } from './types.js';
+import { violated } from '../../engine/index.ts';
+import { zeroIsUnlimited } from './config.ts';
+import { factsOf, type RaftFacts, type RaftStep, type RoleCause } from './events.ts';
+import { MemberState } from './member-state.ts';
+import { NO_ENTRIES, NO_MESSAGES, newMessage, withMessage } from './message.ts';
+import { ReadOnly } from './read-only.ts';
+import { etcdRules, type RaftRules } from './rules.ts';
+import { type Message, NONE, type RaftConfig, type ReadState } from './types.ts';
 
 /** The rules that a member follows, and the observer of its steps. */
 export interface RaftHooks {

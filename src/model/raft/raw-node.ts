@@ -1,14 +1,14 @@
-import { InvariantError, invariant, violated } from '../../engine/index.js';
-import { confChangeBytes } from './confchange/conf-change.js';
-import { restore } from './confchange/restore.js';
-import { becomeFollower, hup, tick } from './elections.js';
-import { applyConfChange, changeContext, installMembership } from './membership.js';
-import { NO_ENTRIES, NO_MESSAGES, newMessage, withMessage } from './message.js';
-import { jointIds } from './quorum/joint.js';
-import { Raft, type RaftHooks } from './raft.js';
-import { appendNewEntry, broadcastAppend, normalEntry, propose } from './replication.js';
-import { step } from './step.js';
-import { addStorageMessages, entriesApplied, handleStored, type StoredWrite } from './storage-writes.js';
+import { InvariantError, invariant, violated } from '../../engine/index.ts';
+import { confChangeBytes } from './confchange/conf-change.ts';
+import { restore } from './confchange/restore.ts';
+import { becomeFollower, hup, tick } from './elections.ts';
+import { applyConfChange, changeContext, installMembership } from './membership.ts';
+import { NO_ENTRIES, NO_MESSAGES, newMessage, withMessage } from './message.ts';
+import { jointIds } from './quorum/joint.ts';
+import { Raft, type RaftHooks } from './raft.ts';
+import { appendNewEntry, broadcastAppend, normalEntry, propose } from './replication.ts';
+import { step } from './step.ts';
+import { addStorageMessages, entriesApplied, handleStored, type StoredWrite } from './storage-writes.ts';
 import {
   type ConfChangeV2,
   type ConfState,
@@ -27,7 +27,7 @@ import {
   type Ready,
   type SoftState,
   type StepError,
-} from './types.js';
+} from './types.ts';
 
 const NO_READ_STATES: readonly ReadState[] = [];
 

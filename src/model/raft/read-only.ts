@@ -1,5 +1,5 @@
-import { type JointVoters, jointCommitted } from './quorum/joint.js';
-import type { MemberId, Message } from './types.js';
+import { type JointVoters, jointCommitted } from './quorum/joint.ts';
+import type { MemberId, Message } from './types.ts';
 
 export interface PendingRead {
   readonly request: Message;

@@ -1,6 +1,6 @@
-import { newMessage } from './message.js';
-import type { Raft } from './raft.js';
-import { type Message, NONE } from './types.js';
+import { newMessage } from './message.ts';
+import type { Raft } from './raft.ts';
+import { type Message, NONE } from './types.ts';
 
 /**
  * Handles a MsgReadIndex at the leader: answers with the commit index once the leader knows that it still leads.

@@ -4,16 +4,16 @@
  * The arguments of `newMessage` are: type, from, to, term, logTerm, index, entries, commit.
  */
 
-import { violated } from '../../engine/index.js';
-import { describeConfChange } from './confchange/conf-change.js';
-import { totalPayloadBytes } from './entry-size.js';
-import type { RaftLog } from './log.js';
-import { NO_ENTRIES, newMessage } from './message.js';
-import type { Raft } from './raft.js';
-import { answerPostponedReads } from './reads.js';
-import { describeConfiguration } from './tracker/configuration.js';
-import type { Progress } from './tracker/progress.js';
-import { type Entry, hex, type MemberId, type Message, NONE, type StepError } from './types.js';
+import { violated } from '../../engine/index.ts';
+import { describeConfChange } from './confchange/conf-change.ts';
+import { totalPayloadBytes } from './entry-size.ts';
+import type { RaftLog } from './log.ts';
+import { NO_ENTRIES, newMessage } from './message.ts';
+import type { Raft } from './raft.ts';
+import { answerPostponedReads } from './reads.ts';
+import { describeConfiguration } from './tracker/configuration.ts';
+import type { Progress } from './tracker/progress.ts';
+import { type Entry, hex, type MemberId, type Message, NONE, type StepError } from './types.ts';
 
 /**
  * Takes proposals in any role: the leader appends and sends them at once, a follower forwards them to the leader.

@@ -1,9 +1,9 @@
-import type { MemberState } from './member-state.js';
-import type { VoteResult } from './quorum/majority.js';
-import { isJoint } from './tracker/configuration.js';
-import { Inflights } from './tracker/inflights.js';
-import type { Progress } from './tracker/progress.js';
-import { type ConfChangeV2, type MemberId, type Message, NONE, type Snapshot } from './types.js';
+import type { MemberState } from './member-state.ts';
+import type { VoteResult } from './quorum/majority.ts';
+import { isJoint } from './tracker/configuration.ts';
+import { Inflights } from './tracker/inflights.ts';
+import type { Progress } from './tracker/progress.ts';
+import { type ConfChangeV2, type MemberId, type Message, NONE, type Snapshot } from './types.ts';
 
 /** Context of vote requests in a leadership transfer. Such requests are not subject to a lease. */
 export const CAMPAIGN_TRANSFER = 'CampaignTransfer';

@@ -1,12 +1,12 @@
-import { violated } from '../../engine/index.js';
-import { restore } from './confchange/restore.js';
-import { becomeFollower } from './elections.js';
-import { changeContext, installMembership } from './membership.js';
-import { newMessage } from './message.js';
-import type { Raft } from './raft.js';
-import { isInConfState } from './tracker/configuration.js';
-import type { Progress } from './tracker/progress.js';
-import { type ConfState, hex, type MemberId, type Message, NONE, type Snapshot } from './types.js';
+import { violated } from '../../engine/index.ts';
+import { restore } from './confchange/restore.ts';
+import { becomeFollower } from './elections.ts';
+import { changeContext, installMembership } from './membership.ts';
+import { newMessage } from './message.ts';
+import type { Raft } from './raft.ts';
+import { isInConfState } from './tracker/configuration.ts';
+import type { Progress } from './tracker/progress.ts';
+import { type ConfState, hex, type MemberId, type Message, NONE, type Snapshot } from './types.ts';
 
 /** Handles a MsgSnap at a follower: restores it, or acknowledges what the follower already has. Source: Raft paper §7. */
 export function handleSnapshot(raft: Raft, message: Message): void {

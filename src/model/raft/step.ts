@@ -3,16 +3,16 @@
  * decisions that a test or plug-in can replace. `raft.publish` reports to observers, if there are any.
  */
 
-import { becomeFollower, describeOwnLog, describeRequest, handleVoteRequest, handleVoteResponse } from './elections.js';
-import { newMessage } from './message.js';
-import type { Raft } from './raft.js';
-import { forwardReadIndex, handleReadConfirmation, leaderReadIndex } from './reads.js';
-import { handleAppend, handleAppendResponse, maybeSendAppend, propose } from './replication.js';
-import { handleSnapshot, handleSnapshotStatus } from './snapshots.js';
-import { entriesApplied, handleStored } from './storage-writes.js';
-import type { Progress } from './tracker/progress.js';
-import { continueTransfer, forwardTransfer, handleTimeoutNow, startTransfer } from './transfer.js';
-import { hex, type Message, NONE, type StepError } from './types.js';
+import { becomeFollower, describeOwnLog, describeRequest, handleVoteRequest, handleVoteResponse } from './elections.ts';
+import { newMessage } from './message.ts';
+import type { Raft } from './raft.ts';
+import { forwardReadIndex, handleReadConfirmation, leaderReadIndex } from './reads.ts';
+import { handleAppend, handleAppendResponse, maybeSendAppend, propose } from './replication.ts';
+import { handleSnapshot, handleSnapshotStatus } from './snapshots.ts';
+import { entriesApplied, handleStored } from './storage-writes.ts';
+import type { Progress } from './tracker/progress.ts';
+import { continueTransfer, forwardTransfer, handleTimeoutNow, startTransfer } from './transfer.ts';
+import { hex, type Message, NONE, type StepError } from './types.ts';
 
 export function step(raft: Raft, message: Message): StepError {
   const { publish } = raft;

@@ -4,13 +4,13 @@
  * The arguments of `newMessage` are: type, from, to, term, logTerm, index, entries, commit.
  */
 
-import { LEAVE_JOINT } from './confchange/conf-change.js';
-import { totalEncodedBytes, totalPayloadBytes } from './entry-size.js';
-import { NO_MESSAGES, newMessage, withMessage } from './message.js';
-import type { Raft } from './raft.js';
-import { normalEntry, propose } from './replication.js';
-import { describeConfiguration } from './tracker/configuration.js';
-import { APPEND_THREAD, APPLY_THREAD, type Entry, type Message, NONE, type Ready } from './types.js';
+import { LEAVE_JOINT } from './confchange/conf-change.ts';
+import { totalEncodedBytes, totalPayloadBytes } from './entry-size.ts';
+import { NO_MESSAGES, newMessage, withMessage } from './message.ts';
+import type { Raft } from './raft.ts';
+import { normalEntry, propose } from './replication.ts';
+import { describeConfiguration } from './tracker/configuration.ts';
+import { APPEND_THREAD, APPLY_THREAD, type Entry, type Message, NONE, type Ready } from './types.ts';
 
 /** The part of a Ready that the storage threads handle (asynchronous storage writes). */
 type StorageWork = Pick<Ready, 'entries' | 'hardState' | 'snapshot' | 'committedEntries'>;

@@ -1,9 +1,9 @@
-import { hup } from './elections.js';
-import { newMessage } from './message.js';
-import type { Raft } from './raft.js';
-import { maybeSendAppend } from './replication.js';
-import type { Progress } from './tracker/progress.js';
-import { hex, type MemberId, type Message, NONE } from './types.js';
+import { hup } from './elections.ts';
+import { newMessage } from './message.ts';
+import type { Raft } from './raft.ts';
+import { maybeSendAppend } from './replication.ts';
+import type { Progress } from './tracker/progress.ts';
+import { hex, type MemberId, type Message, NONE } from './types.ts';
 
 /**
  * Starts to transfer leadership to `transferee`: at once if it has our whole log, otherwise once it has caught up.

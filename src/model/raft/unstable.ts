@@ -1,5 +1,5 @@
-import { EntryWindow } from './entry-window.js';
-import type { Entry, LogLine, Snapshot } from './types.js';
+import { EntryWindow } from './entry-window.ts';
+import type { Entry, LogLine, Snapshot } from './types.ts';
 
 /**
  * The part of the log that storage does not have yet: possibly a snapshot, then entries. etcd: raft.unstable.

@@ -1,9 +1,9 @@
-import { Fifo, type Process, sleep, spawn, wait } from '../../engine/index.js';
-import { type Outcome, prefixRangeEnd } from '../api/index.js';
-import { ToolReport, type ToolStatistics } from './benchmark/tool-report.js';
-import { LatencyRecord } from './latency-record.js';
-import { dialAll } from './load.js';
-import { workload } from './workload.js';
+import { Fifo, type Process, sleep, spawn, wait } from '../../engine/index.ts';
+import { type Outcome, prefixRangeEnd } from '../api/index.ts';
+import { ToolReport, type ToolStatistics } from './benchmark/tool-report.ts';
+import { LatencyRecord } from './latency-record.ts';
+import { dialAll } from './load.ts';
+import { workload } from './workload.ts';
 
 /** The write rate and the number of clients for each value of `--load`. */
 const LOADS = {

@@ -1,8 +1,8 @@
-import { compactFromAll } from './compaction.js';
-import { existingKeySpace } from './existing-keys.js';
-import { Load } from './load.js';
-import { OPERATION_OPTIONS } from './operation-source.js';
-import { syntheticWorkload } from './synthetic.js';
+import { compactFromAll } from './compaction.ts';
+import { existingKeySpace } from './existing-keys.ts';
+import { Load } from './load.ts';
+import { OPERATION_OPTIONS } from './operation-source.ts';
+import { syntheticWorkload } from './synthetic.ts';
 
 /** Like etcd's benchmark tool: callers with one request in flight each share connections. */
 export const closedLoop = syntheticWorkload({

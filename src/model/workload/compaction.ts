@@ -1,8 +1,8 @@
-import { type Process, type Simulator, sleep, spawn, wait } from '../../engine/index.js';
-import type { Outcome, RangeResponse, Request } from '../api/index.js';
-import { CLIENT_ERRORS } from '../api/index.js';
-import type { EtcdClient } from '../client/index.js';
-import type { WorkloadEnv } from './workload.js';
+import { type Process, type Simulator, sleep, spawn, wait } from '../../engine/index.ts';
+import type { Outcome, RangeResponse, Request } from '../api/index.ts';
+import { CLIENT_ERRORS } from '../api/index.ts';
+import type { EtcdClient } from '../client/index.ts';
+import type { WorkloadEnv } from './workload.ts';
 
 /** The key's version counts the compactions. Its value is the revision of the last one. */
 const KEY = 'compact_rev_key';

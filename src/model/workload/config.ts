@@ -1,4 +1,4 @@
-import type { ChoiceConfig } from '../../engine/index.js';
+import type { ChoiceConfig } from '../../engine/index.ts';
 
 /** What the clients do. */
 export interface WorkloadConfig extends ChoiceConfig {

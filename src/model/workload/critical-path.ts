@@ -14,8 +14,8 @@ import {
   type Simulator,
   spawn,
   wait,
-} from '../../engine/index.js';
-import type { Request, WatchEvent } from '../api/index.js';
+} from '../../engine/index.ts';
+import type { Request, WatchEvent } from '../api/index.ts';
 
 /** A request to etcd, a new connection, or a back-off: the pause after an error, or the wait for a frozen watch. */
 export type Awaited = Request | 'connection' | 'back-off';

@@ -3,8 +3,8 @@
  * (model/etcd/database/initial-state.ts), and the command `verify` writes them into real members before it measures.
  */
 
-import type { OptionValues } from '../../engine/index.js';
-import { KEY_PREFIX, type OPERATION_OPTIONS } from './operation-source.js';
+import type { OptionValues } from '../../engine/index.ts';
+import { KEY_PREFIX, type OPERATION_OPTIONS } from './operation-source.ts';
 
 /** The keys `PREFIX000`, `PREFIX001`, ..., with values of one size. */
 export interface ExistingKeys {

@@ -1,4 +1,4 @@
-import { workload } from './workload.js';
+import { workload } from './workload.ts';
 
 export const idle = workload({
   kind: 'idle',

@@ -1,25 +1,25 @@
-import { benchmarkLeaseKeepalive } from './benchmark/lease-keepalive.js';
-import { benchmarkPut } from './benchmark/put.js';
-import { benchmarkRange } from './benchmark/range.js';
-import { benchmarkTxnMixed } from './benchmark/txn-mixed.js';
-import { benchmarkTxnPut } from './benchmark/txn-put.js';
-import { benchmarkWatchLatency } from './benchmark/watch-latency.js';
-import { checkPerf } from './check-perf.js';
-import { closedLoop } from './closed-loop.js';
-import { idle } from './idle.js';
-import { kubeApiserverInit } from './kube-apiserver-init/index.js';
-import { kubernetes } from './kubernetes/index.js';
-import { mixed } from './mixed/index.js';
-import { openLoop } from './open-loop.js';
-import { sequential } from './sequential.js';
-import { traceReplay } from './trace-replay/index.js';
-import type { Workload } from './workload.js';
+import { benchmarkLeaseKeepalive } from './benchmark/lease-keepalive.ts';
+import { benchmarkPut } from './benchmark/put.ts';
+import { benchmarkRange } from './benchmark/range.ts';
+import { benchmarkTxnMixed } from './benchmark/txn-mixed.ts';
+import { benchmarkTxnPut } from './benchmark/txn-put.ts';
+import { benchmarkWatchLatency } from './benchmark/watch-latency.ts';
+import { checkPerf } from './check-perf.ts';
+import { closedLoop } from './closed-loop.ts';
+import { idle } from './idle.ts';
+import { kubeApiserverInit } from './kube-apiserver-init/index.ts';
+import { kubernetes } from './kubernetes/index.ts';
+import { mixed } from './mixed/index.ts';
+import { openLoop } from './open-loop.ts';
+import { sequential } from './sequential.ts';
+import { traceReplay } from './trace-replay/index.ts';
+import type { Workload } from './workload.ts';
 
-export type * from './config.js';
-export type { ApiCallEnd, ApiCallEvent, ApiCaller, ApiFailure, ApiVerb, WorkloadEvent } from './events.js';
-export type { ApiCallSubject, OpenRequests, QueuedOperation, RequestKind, RequestType } from './open-requests.js';
-export type { OperationMix } from './operation-source.js';
-export type { PowerLoss, Workload, WorkloadEnv } from './workload.js';
+export type * from './config.ts';
+export type { ApiCallEnd, ApiCallEvent, ApiCaller, ApiFailure, ApiVerb, WorkloadEvent } from './events.ts';
+export type { ApiCallSubject, OpenRequests, QueuedOperation, RequestKind, RequestType } from './open-requests.ts';
+export type { OperationMix } from './operation-source.ts';
+export type { PowerLoss, Workload, WorkloadEnv } from './workload.ts';
 
 /** All workloads. A scenario selects one by its `kind`. */
 export const workloads: readonly Workload[] = [

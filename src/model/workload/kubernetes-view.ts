@@ -1,6 +1,6 @@
 /* A read-only view of a simulated Kubernetes control plane. Property tests compare it with what etcd has stored. */
 
-import type { KeyValue } from '../api/index.js';
+import type { KeyValue } from '../api/index.ts';
 
 /** A watch cache or an informer: one process's copy of the objects of one resource. */
 export interface ObjectCopies {

@@ -4,12 +4,12 @@
  * the metrics to which it contributes.
  */
 
-import type { Outcome, Request } from '../api/index.js';
-import type { EtcdClient, RequestSender } from '../client/index.js';
-import { LongestGap } from './longest-gap.js';
-import type { RequestKind } from './open-requests.js';
-import { OPERATION_NAMES } from './operation-source.js';
-import { SO_FAR, type WorkloadEnv } from './workload.js';
+import type { Outcome, Request } from '../api/index.ts';
+import type { EtcdClient, RequestSender } from '../client/index.ts';
+import { LongestGap } from './longest-gap.ts';
+import type { RequestKind } from './open-requests.ts';
+import { OPERATION_NAMES } from './operation-source.ts';
+import { SO_FAR, type WorkloadEnv } from './workload.ts';
 
 const REQUEST_NAMES = [...OPERATION_NAMES, 'list', 'lease_grant', 'lease_keep_alive', 'compact'] as const;
 /** The name of a request in metrics: the latency of `put` is reported as `put_latency`. */

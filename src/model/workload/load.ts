@@ -1,10 +1,10 @@
-import type { OptionValues, Simulator } from '../../engine/index.js';
-import type { Outcome } from '../api/index.js';
-import type { EtcdClient } from '../client/index.js';
-import type { EventLatency } from './event-latency.js';
-import { LatencyRecord } from './latency-record.js';
-import { type OPERATION_OPTIONS, OperationSource } from './operation-source.js';
-import type { WorkloadEnv } from './workload.js';
+import type { OptionValues, Simulator } from '../../engine/index.ts';
+import type { Outcome } from '../api/index.ts';
+import type { EtcdClient } from '../client/index.ts';
+import type { EventLatency } from './event-latency.ts';
+import { LatencyRecord } from './latency-record.ts';
+import { type OPERATION_OPTIONS, OperationSource } from './operation-source.ts';
+import type { WorkloadEnv } from './workload.ts';
 
 /**
  * Pause after a failed call, µs.

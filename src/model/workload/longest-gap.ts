@@ -1,4 +1,4 @@
-import type { WorkloadEnv } from './workload.js';
+import type { WorkloadEnv } from './workload.ts';
 
 /** A gap that is open at the end and reaches both limits is an ongoing outage, so the result is only a lower bound. */
 const OUTAGE = { minUs: 200_000, minTimesMean: 10 };

@@ -4,7 +4,7 @@
  * ends.
  */
 
-import type { ApiVerb } from './events.js';
+import type { ApiVerb } from './events.ts';
 
 /** What is tracked. An `operation` is any other work that consists of requests, such as one turn of a stream. */
 export type RequestType = 'etcd-request' | 'api-call' | 'pod-start' | 'operation';

@@ -4,8 +4,8 @@
  * identifying `text` and a size.
  */
 
-import { invariant, type OptionValues, type Stream, type Streams } from '../../engine/index.js';
-import type { Request } from '../api/index.js';
+import { invariant, type OptionValues, type Stream, type Streams } from '../../engine/index.ts';
+import type { Request } from '../api/index.ts';
 
 /**
  * `put` writes a key, and `txn` creates one if it does not exist (its mod revision is 0). `lget` is a linearizable read of one key,

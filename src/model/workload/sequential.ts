@@ -1,9 +1,9 @@
-import { compactFromAll } from './compaction.js';
-import { EventLatency } from './event-latency.js';
-import { existingKeySpace } from './existing-keys.js';
-import { Load } from './load.js';
-import { OPERATION_OPTIONS } from './operation-source.js';
-import { syntheticWorkload } from './synthetic.js';
+import { compactFromAll } from './compaction.ts';
+import { EventLatency } from './event-latency.ts';
+import { existingKeySpace } from './existing-keys.ts';
+import { Load } from './load.ts';
+import { OPERATION_OPTIONS } from './operation-source.ts';
+import { syntheticWorkload } from './synthetic.ts';
 
 /** How long the end of the run waits for the last writes' events, µs. */
 const LAST_EVENT_TIMEOUT_US = 10_000_000;

@@ -1,4 +1,4 @@
-import { currentContext, type Process, type Simulator, wait } from '../../engine/index.js';
+import { currentContext, type Process, type Simulator, wait } from '../../engine/index.ts';
 
 /** An event that happens once. Whoever waits for it continues at that moment, or at once if it has happened already. */
 export class Signal {

@@ -1,4 +1,4 @@
-import type { WorkloadEnv } from './workload.js';
+import type { WorkloadEnv } from './workload.ts';
 
 /** What a stopwatch needs of a run. */
 export interface Timed extends Pick<WorkloadEnv, 'report' | 'atEnd'> {

@@ -5,11 +5,11 @@
  * With `dial-first`, the clients also connect during the run, but the load begins only when each of them has one connection.
  */
 
-import type { OptionDeclarations, OptionValues } from '../../engine/index.js';
-import type { EtcdClient } from '../client/index.js';
-import { dialAll } from './load.js';
-import type { COLD_START_OPTION } from './operation-source.js';
-import type { Workload, WorkloadEnv } from './workload.js';
+import type { OptionDeclarations, OptionValues } from '../../engine/index.ts';
+import type { EtcdClient } from '../client/index.ts';
+import { dialAll } from './load.ts';
+import type { COLD_START_OPTION } from './operation-source.ts';
+import type { Workload, WorkloadEnv } from './workload.ts';
 
 /** The clients of a workload, and what it does with them. */
 interface ClientLoad {

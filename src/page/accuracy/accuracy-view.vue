@@ -3,8 +3,8 @@
   data as `__ACCURACY__` (see accuracy.ts). A *suite* is one group of such comparisons.
 -->
 <script setup lang="ts">
-import { capital } from '../../words/list.js';
-import { unbroken } from '../../words/number.js';
+import { capital } from '../../words/list.ts';
+import { unbroken } from '../../words/number.ts';
 
 const { chart, byQuestion, legend, roles, head, bySuite, conclusion, startUp, knownMisses } = __ACCURACY__;
 const sentenceCase = (text: string): string => (text.startsWith('etcd') ? text : capital(text));

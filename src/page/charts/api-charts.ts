@@ -5,14 +5,14 @@
 
 import { line, text } from '@observablehq/plot';
 import { max, sum } from 'd3-array';
-import { metricText } from '../../explain/verdict/key-metrics.js';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { pointsOf } from '../../run/measuring/outcomes.js';
-import { millisecondsText } from '../../words/duration.js';
-import { countedInDigits } from '../../words/number.js';
-import type { Chart } from './chart.js';
-import { bucketFinder, stackedBars } from './rate-chart.js';
-import type { Rates } from './request-rates.js';
+import { metricText } from '../../explain/verdict/key-metrics.ts';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { pointsOf } from '../../run/measuring/outcomes.ts';
+import { millisecondsText } from '../../words/duration.ts';
+import { countedInDigits } from '../../words/number.ts';
+import type { Chart } from './chart.ts';
+import { bucketFinder, stackedBars } from './rate-chart.ts';
+import type { Rates } from './request-rates.ts';
 
 const seriesOf = ({ recording }: JudgedRun, metric: string): readonly (number | null)[] =>
   recording.outcomes?.series[metric] ?? [];

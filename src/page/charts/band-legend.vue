@@ -1,8 +1,8 @@
 <!-- The legend for the shaded bands behind the charts, such as "no leader". It lists only bands that these runs have. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { BANDS } from './draw.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { BANDS } from './draw.ts';
 
 const { runs } = defineProps<{ runs: readonly JudgedRun[] }>();
 

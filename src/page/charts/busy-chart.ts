@@ -5,13 +5,13 @@
  */
 import { line } from '@observablehq/plot';
 import { sum } from 'd3-array';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { memberColor } from '../member-color.js';
-import type { Chart } from './chart.js';
-import { bucketFinder } from './rate-chart.js';
-import { barWidthSec, type Rates } from './request-rates.js';
-import { lengthSec, secondsAt } from './time.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { memberColor } from '../member-color.ts';
+import type { Chart } from './chart.ts';
+import { bucketFinder } from './rate-chart.ts';
+import { barWidthSec, type Rates } from './request-rates.ts';
+import { lengthSec, secondsAt } from './time.ts';
 
 /** Utilisation from which a CPU or disk counts as the bottleneck. */
 const BOTTLENECK_RATIO = 0.7;

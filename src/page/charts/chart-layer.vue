@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { openRequest, timeText } from '../shown-run.js';
-import type { Chart, ChartPoint, HoverTarget, Scene } from './chart.js';
-import { MARGIN } from './draw.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { openRequest, timeText } from '../shown-run.ts';
+import type { Chart, ChartPoint, HoverTarget, Scene } from './chart.ts';
+import { MARGIN } from './draw.ts';
 
 const props = defineProps<{ chart: Chart; scene: Scene }>();
 

@@ -1,10 +1,10 @@
 <!-- Draws one chart of a run at the width of its container, with the interactive overlay on top. -->
 <script setup lang="ts">
 import { computed, onMounted, onUnmounted, ref, useTemplateRef, watchEffect } from 'vue';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import type { Chart } from './chart.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import type { Chart } from './chart.ts';
 import ChartLayer from './chart-layer.vue';
-import { drawChart, MARGIN } from './draw.js';
+import { drawChart, MARGIN } from './draw.ts';
 
 const props = defineProps<{
   chart: Chart;

@@ -1,5 +1,5 @@
 import type { Markish } from '@observablehq/plot';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
 
 /** One kind of chart of a run over time. `charts.ts` lists them all. */
 export interface Chart {

@@ -4,20 +4,20 @@
 -->
 <script setup lang="ts">
 import { computed, ref, shallowRef, watchEffect } from 'vue';
-import { captionOf } from '../../explain/sentence/comparison.js';
-import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
-import { memberTextColor } from '../member-color.js';
-import { session } from '../session.js';
+import { captionOf } from '../../explain/sentence/comparison.ts';
+import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.ts';
+import { memberTextColor } from '../member-color.ts';
+import { session } from '../session.ts';
 import BandLegend from './band-legend.vue';
-import { type Chart, stableAxisLimit } from './chart.js';
+import { type Chart, stableAxisLimit } from './chart.ts';
 import ChartPlot from './chart-plot.vue';
-import { charts } from './charts.js';
-import { EXPERIMENTS } from './experiments.js';
-import { measuredWith } from './measured.js';
+import { charts } from './charts.ts';
+import { EXPERIMENTS } from './experiments.ts';
+import { measuredWith } from './measured.ts';
 import ReportCdf from './report-cdf.vue';
 import SaveMenu from './save-menu.vue';
 import StartBreakdown from './start-breakdown.vue';
-import { lengthSec } from './time.js';
+import { lengthSec } from './time.ts';
 import UsualHops from './usual-hops.vue';
 
 const { previous, pinned } = session;

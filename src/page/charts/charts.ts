@@ -1,12 +1,12 @@
-import { apiErrorChart, apiLatencyChart } from './api-charts.js';
-import { cpuChart, diskChart } from './busy-chart.js';
-import type { Chart } from './chart.js';
-import { componentChart } from './component-chart.js';
-import { errorChart } from './error-chart.js';
-import { leaderChart } from './leader-chart.js';
-import { milestoneChart } from './milestone-chart.js';
-import { rateChart } from './rate-chart.js';
-import { requestChart } from './request-chart.js';
+import { apiErrorChart, apiLatencyChart } from './api-charts.ts';
+import { cpuChart, diskChart } from './busy-chart.ts';
+import type { Chart } from './chart.ts';
+import { componentChart } from './component-chart.ts';
+import { errorChart } from './error-chart.ts';
+import { leaderChart } from './leader-chart.ts';
+import { milestoneChart } from './milestone-chart.ts';
+import { rateChart } from './rate-chart.ts';
+import { requestChart } from './request-chart.ts';
 
 /** All charts of a run, in the order in which they stand below each other. */
 export const charts: readonly Chart[] = [

@@ -3,13 +3,13 @@
  * A *shift* is a period in which one machine held a component's lease. An *absence* is a period in which no machine did.
  */
 import { rect, text } from '@observablehq/plot';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { absencesOf, shiftsOf } from '../../run/measuring/component-shifts.js';
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { memberColor } from '../member-color.js';
-import type { Chart, Scene } from './chart.js';
-import { secondsAt } from './time.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { absencesOf, shiftsOf } from '../../run/measuring/component-shifts.ts';
+import { durationText } from '../../words/duration.ts';
+import { capital } from '../../words/list.ts';
+import { memberColor } from '../member-color.ts';
+import type { Chart, Scene } from './chart.ts';
+import { secondsAt } from './time.ts';
 
 const CHAR_WIDTH_PX = 6.4;
 

@@ -1,8 +1,8 @@
 /* Renders a chart with Observable Plot, and adds what all charts share: margins, axes and shaded bands. */
 import { axisX, axisY, gridY, plot, rect } from '@observablehq/plot';
-import type { Chart, Scene } from './chart.js';
-import { leaderless } from './leadership.js';
-import { faultStretches } from './time.js';
+import type { Chart, Scene } from './chart.ts';
+import { leaderless } from './leadership.ts';
+import { faultStretches } from './time.ts';
 
 /** The margins in pixels, equal for all charts so that their time axes align. `time` replaces `bottom` under time labels. */
 export const MARGIN = { left: 34, right: 10, top: 8, bottom: 6, time: 22 } as const;

@@ -4,12 +4,12 @@
  */
 
 import { sum } from 'd3-array';
-import { countedIn } from '../../run/recording/counted.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { countedInDigits } from '../../words/number.js';
-import type { Chart } from './chart.js';
-import { bucketFinder, rateText, stackedBars } from './rate-chart.js';
-import { barWidthSec, errorRates, totalRates } from './request-rates.js';
+import { countedIn } from '../../run/recording/counted.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { countedInDigits } from '../../words/number.ts';
+import type { Chart } from './chart.ts';
+import { bucketFinder, rateText, stackedBars } from './rate-chart.ts';
+import { barWidthSec, errorRates, totalRates } from './request-rates.ts';
 
 /** Failed requests per second, by the moment at which their client gave up. */
 export const errorChart: Chart = {

@@ -2,9 +2,9 @@
  * Measurements of real clusters, bundled from results/reproduce/. The page shows a measured value beside a run that has
  * the same settings. "The thesis" is the study of etcd load balancing whose experiment etcdsim reproduces.
  */
-import type { ReproduceRow } from '../../run/result.js';
-import { SHIPPED } from '../navigation/shipped.js';
-import type { Experiment } from './measured.js';
+import type { ReproduceRow } from '../../run/result.ts';
+import { SHIPPED } from '../navigation/shipped.ts';
+import type { Experiment } from './measured.ts';
 
 const RESULTS = import.meta.glob<readonly ReproduceRow[]>(
   ['../../../results/reproduce/latency.json', '../../../results/reproduce/thesis-init.json'],

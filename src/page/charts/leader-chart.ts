@@ -1,9 +1,9 @@
 import { rect, text } from '@observablehq/plot';
 import { sum } from 'd3-array';
-import { millisecondsText } from '../../words/duration.js';
-import { memberColor } from '../member-color.js';
-import type { Chart } from './chart.js';
-import { leaderless, leaderships } from './leadership.js';
+import { millisecondsText } from '../../words/duration.ts';
+import { memberColor } from '../member-color.ts';
+import type { Chart } from './chart.ts';
+import { leaderless, leaderships } from './leadership.ts';
 
 /** Who led the cluster, with terms, and the times without a leader. */
 export const leaderChart: Chart = {

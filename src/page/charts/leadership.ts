@@ -1,6 +1,6 @@
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { type Stretch, secondsAt } from './time.js';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
+import { type Stretch, secondsAt } from './time.ts';
 
 export interface LedStretch extends Stretch {
   /** Index into `Recording.members`. */

@@ -1,8 +1,8 @@
 /* Finds measurements of real clusters that were taken with exactly the settings of a simulated run, to show beside it. */
-import { readScenario } from '../../explain/read-scenario.js';
-import type { ReproduceRow } from '../../run/result.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { millisecondsText } from '../../words/duration.js';
+import { readScenario } from '../../explain/read-scenario.ts';
+import type { ReproduceRow } from '../../run/result.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { millisecondsText } from '../../words/duration.ts';
 
 /** An experiment on real clusters that a scenario repeats. */
 export interface Experiment {

@@ -1,7 +1,7 @@
 import { dot, ruleX, text } from '@observablehq/plot';
-import type { Recording } from '../../run/recording/recording.js';
-import type { Chart } from './chart.js';
-import { secondsAt } from './time.js';
+import type { Recording } from '../../run/recording/recording.ts';
+import type { Chart } from './chart.ts';
+import { secondsAt } from './time.ts';
 
 const ROW_HEIGHT_PX = 17;
 

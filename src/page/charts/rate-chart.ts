@@ -3,10 +3,10 @@
  * time bucket of `widthSec`.
  */
 import { rectY } from '@observablehq/plot';
-import { memberColor } from '../member-color.js';
-import type { Chart, Scene } from './chart.js';
-import { type Rates, rateWidthSec, requestRates, totalRates } from './request-rates.js';
-import { lengthSec } from './time.js';
+import { memberColor } from '../member-color.ts';
+import type { Chart, Scene } from './chart.ts';
+import { type Rates, rateWidthSec, requestRates, totalRates } from './request-rates.ts';
+import { lengthSec } from './time.ts';
 
 /** Requests per second by member, stacked: figure 6.2 of the thesis. */
 export const rateChart: Chart = {

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /* The latency CDF of the run that a report shows. Like the other charts, it follows edits of the scenario. */
 import { computed } from 'vue';
-import { runCdfSections } from '../../explain/sweep/latency-cdf.js';
-import { figureSvg } from '../../report/figures/figure.js';
-import { NARROW } from '../../report/figures/plot-frame.js';
-import { content } from '../report/content.js';
-import { session } from '../session.js';
+import { runCdfSections } from '../../explain/sweep/latency-cdf.ts';
+import { figureSvg } from '../../report/figures/figure.ts';
+import { NARROW } from '../../report/figures/plot-frame.ts';
+import { content } from '../report/content.ts';
+import { session } from '../session.ts';
 
 const chart = computed(() => {
   if (content === undefined) return undefined;

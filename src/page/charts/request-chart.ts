@@ -4,15 +4,15 @@
  */
 import { line, type Markish, type RenderFunction, text } from '@observablehq/plot';
 import { sum } from 'd3-array';
-import { nounOfRequest } from '../../explain/why/request-noun.js';
-import { countedIn, slowestRequest } from '../../run/recording/counted.js';
-import type { Recording } from '../../run/recording/recording.js';
-import type { RunResult } from '../../run/result.js';
-import { durationText, millisecondsText } from '../../words/duration.js';
-import { memberColor } from '../member-color.js';
-import type { Chart, Scene } from './chart.js';
-import { latencyLines, latencyQuantile, visibleRequests } from './request-dots.js';
-import { secondsAt } from './time.js';
+import { nounOfRequest } from '../../explain/why/request-noun.ts';
+import { countedIn, slowestRequest } from '../../run/recording/counted.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import type { RunResult } from '../../run/result.ts';
+import { durationText, millisecondsText } from '../../words/duration.ts';
+import { memberColor } from '../member-color.ts';
+import type { Chart, Scene } from './chart.ts';
+import { latencyLines, latencyQuantile, visibleRequests } from './request-dots.ts';
+import { secondsAt } from './time.ts';
 
 /** From this many requests on, the chart also has lines for the median and p99. */
 const MIN_REQUESTS_FOR_LINES = 3000;

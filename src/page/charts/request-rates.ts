@@ -3,9 +3,9 @@
  * A long recording keeps only a sample of the successful requests (`error` is -1); each then counts `eachStandsFor` times.
  */
 import { sum } from 'd3-array';
-import { countedIn } from '../../run/recording/counted.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { lengthSec, secondsAt } from './time.js';
+import { countedIn } from '../../run/recording/counted.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { lengthSec, secondsAt } from './time.ts';
 
 const WIDTHS_SEC = [0.001, 0.01, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600];
 const MAX_BARS = 75;

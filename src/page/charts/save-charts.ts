@@ -2,19 +2,19 @@
  * Exports the charts of the current run as an SVG or PNG file, laid out as a slide. If a run is pinned for comparison, the
  * two runs are drawn side by side.
  */
-import { captionOf } from '../../explain/sentence/comparison.js';
-import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
-import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
-import { COLORS } from '../../report/figures/colors.js';
-import { escapeXml, px, wrapText } from '../../report/figures/figure-frame.js';
-import { memberColor } from '../member-color.js';
-import { session } from '../session.js';
-import { fileNameOf, saveFile } from '../share/save.js';
-import { imageOf, pageRules, pngOf } from '../share/svg-image.js';
-import { type Chart, stableAxisLimit } from './chart.js';
-import { charts } from './charts.js';
-import { drawChart, MARGIN } from './draw.js';
-import { lengthSec } from './time.js';
+import { captionOf } from '../../explain/sentence/comparison.ts';
+import { plainText, sentenceOf } from '../../explain/sentence/sentence.ts';
+import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.ts';
+import { COLORS } from '../../report/figures/colors.ts';
+import { escapeXml, px, wrapText } from '../../report/figures/figure-frame.ts';
+import { memberColor } from '../member-color.ts';
+import { session } from '../session.ts';
+import { fileNameOf, saveFile } from '../share/save.ts';
+import { imageOf, pageRules, pngOf } from '../share/svg-image.ts';
+import { type Chart, stableAxisLimit } from './chart.ts';
+import { charts } from './charts.ts';
+import { drawChart, MARGIN } from './draw.ts';
+import { lengthSec } from './time.ts';
 
 /** The charts that the page shows by default. */
 function mainCharts(): readonly Chart[] {

@@ -1,8 +1,8 @@
 <!-- A drop-down menu that saves charts as SVG or PNG. -->
 <script setup lang="ts">
 import { useTemplateRef } from 'vue';
-import type { Chart } from './chart.js';
-import { saveCharts } from './save-charts.js';
+import type { Chart } from './chart.ts';
+import { saveCharts } from './save-charts.ts';
 
 const props = defineProps<{
   /** What is saved, for screen readers: `Each request`. */

@@ -1,8 +1,8 @@
 <!-- Where the time of a control plane's start-up goes: one column of bars for each run of the charts' card, all on one scale. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { BREAKDOWN_HEADING, breakdownRows } from '../../explain/why/breakdown.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { BREAKDOWN_HEADING, breakdownRows } from '../../explain/why/breakdown.ts';
 
 const { runs, names } = defineProps<{
   runs: readonly JudgedRun[];

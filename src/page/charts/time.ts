@@ -1,5 +1,5 @@
-import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.js';
-import type { Recording } from '../../run/recording/recording.js';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
+import type { Recording } from '../../run/recording/recording.ts';
 
 /** Seconds since the workload started, as people see them. */
 export function secondsAt({ startUs }: Pick<Recording, 'startUs'>, atUs: number): number {

@@ -3,11 +3,11 @@
  * Example: with 30 ms of one-way delay, a write takes 90 ms through the leader (append, ack, response) and 150 ms through
  * a follower, which adds forward and commit.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import type { HostConfig } from '../../model/network/types.js';
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
-import { median } from '../../run/statistics/statistics.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import type { HostConfig } from '../../model/network/types.ts';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
+import { median } from '../../run/statistics/statistics.ts';
 
 /** Why requests of one kind usually take as long as they do. */
 export interface UsualHops {

@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { millisecondsText } from '../../words/duration.js';
-import { memberColor } from '../member-color.js';
-import { session } from '../session.js';
-import { leaderships } from './leadership.js';
-import { usualWays } from './usual-hops.js';
+import { millisecondsText } from '../../words/duration.ts';
+import { memberColor } from '../member-color.ts';
+import { session } from '../session.ts';
+import { leaderships } from './leadership.ts';
+import { usualWays } from './usual-hops.ts';
 
 const run = computed(() => session.run.value!);
 const usual = computed(() => usualWays(run.value));

@@ -4,9 +4,9 @@
  */
 import { applyPalette, GIFEncoder, quantize } from 'gifenc';
 import { nextTick } from 'vue';
-import { player } from '../player.js';
-import { runStory, timeText } from '../shown-run.js';
-import { speedText } from '../stage/pace.js';
+import { player } from '../player.ts';
+import { runStory, timeText } from '../shown-run.ts';
+import { speedText } from '../stage/pace.ts';
 
 const FRAMES_PER_SEC = 20;
 /** Pixels of the animation per pixel of the page. */

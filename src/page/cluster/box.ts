@@ -1,5 +1,5 @@
 import { onBeforeUnmount, onMounted, type Ref, shallowRef, useTemplateRef } from 'vue';
-import type { Size } from '../stage/layout.js';
+import type { Size } from '../stage/layout.ts';
 
 /** The size of the element with this `ref` in a component's template, px. Call it in that component. */
 export function useBox(name: string): Readonly<Ref<Size>> {

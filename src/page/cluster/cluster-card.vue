@@ -4,19 +4,19 @@
 -->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, ref } from 'vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { timeText } from '../shown-run.js';
-import type { StageLook } from '../stage/layout.js';
-import { beginStory, canBeStory } from '../story/full-screen.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { timeText } from '../shown-run.ts';
+import type { StageLook } from '../stage/layout.ts';
+import { beginStory, canBeStory } from '../story/full-screen.ts';
 import MomentsList from '../why/moments-list.vue';
-import { onKey } from './keys.js';
+import { onKey } from './keys.ts';
 import MemberMenu from './member-menu.vue';
 import MessagesDiagram from './messages-diagram.vue';
 import PlayControls from './play-controls.vue';
 import SpeedChoice from './speed-choice.vue';
 import StagePicture from './stage-picture.vue';
-import { clusterView as view } from './view.js';
+import { clusterView as view } from './view.ts';
 
 defineProps<{
   /** What a lesson hides or highlights on the stage. */

@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { runStory, ways } from '../shown-run.js';
-import { happeningAt } from '../stage/happening.js';
-import { clusterView } from './view.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { runStory, ways } from '../shown-run.ts';
+import { happeningAt } from '../stage/happening.ts';
+import { clusterView } from './view.ts';
 
 /** `pointed` describes the message under the pointer. `isFixed` is true if the user cannot inject faults. */
 const props = defineProps<{ pointed: string | undefined; isFixed: boolean }>();

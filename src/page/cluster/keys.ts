@@ -1,7 +1,7 @@
 /* The page's global keyboard shortcuts, for playback, full screen, undo and redo. */
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { beginStory, canBeStory } from '../story/full-screen.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { beginStory, canBeStory } from '../story/full-screen.ts';
 
 /** The keys that work all over the page, as its help lists them. */
 export const KEYS: readonly { readonly keys: string; readonly text: string }[] = [

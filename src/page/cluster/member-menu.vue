@@ -4,12 +4,12 @@
 -->
 <script setup lang="ts">
 import { computed, nextTick, ref } from 'vue';
-import { valueAt } from '../../run/recording/lookup.js';
-import { ROLES } from '../../run/recording/recording.js';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { ROLES } from '../../run/recording/recording.ts';
 import YamlError from '../editor/yaml-error.vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { timeText } from '../shown-run.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { timeText } from '../shown-run.ts';
 import {
   addFault,
   faultsOn,
@@ -18,7 +18,7 @@ import {
   type Intervention,
   readableTimeUs,
   removeFault,
-} from '../stage/interventions.js';
+} from '../stage/interventions.ts';
 
 /** How long a fault can last, s; 0: until the end of the run. */
 const DURATIONS_SEC = [1, 3, 10, 30, 0] as const;

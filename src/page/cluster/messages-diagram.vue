@@ -6,15 +6,15 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import { MEMBER_LINES } from '../../report/figures/colors.js';
-import type { Role } from '../../run/recording/recording.js';
-import { memberColor, memberTextColor } from '../member-color.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { ways } from '../shown-run.js';
-import { diagramOf, readableSpanUs } from '../stage/diagram.js';
-import type { Way, WayPoint } from '../stage/ways.js';
-import { followed, stopFollowing } from './view.js';
+import { MEMBER_LINES } from '../../report/figures/colors.ts';
+import type { Role } from '../../run/recording/recording.ts';
+import { memberColor, memberTextColor } from '../member-color.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { ways } from '../shown-run.ts';
+import { diagramOf, readableSpanUs } from '../stage/diagram.ts';
+import type { Way, WayPoint } from '../stage/ways.ts';
+import { followed, stopFollowing } from './view.ts';
 
 const emit = defineEmits<{ point: [sentence: string | undefined] }>();
 

@@ -1,9 +1,9 @@
 <!-- The playback buttons below the cluster, with a status line and a popover that explains the keys and symbols. -->
 <script setup lang="ts">
-import { player } from '../player.js';
-import { LOG_WORDS } from '../stage/member-words.js';
+import { player } from '../player.ts';
+import { LOG_WORDS } from '../stage/member-words.ts';
 import EventLine from './event-line.vue';
-import { KEYS } from './keys.js';
+import { KEYS } from './keys.ts';
 
 defineProps<{
   /** The description of the message under the pointer. */

@@ -1,8 +1,8 @@
 <!-- Shows the current playback speed, and lets the user choose a fixed speed or the automatic one. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { player } from '../player.js';
-import { SPEEDS, speedText } from '../stage/pace.js';
+import { player } from '../player.ts';
+import { SPEEDS, speedText } from '../stage/pace.ts';
 
 const AUTOMATIC = 'automatic';
 const { speed, isSpeedAutomatic } = player;

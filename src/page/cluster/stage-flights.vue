@@ -5,8 +5,8 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { memberColor } from '../member-color.js';
-import { type DrawnFlight, flightShapes } from '../stage/drawn-flights.js';
+import { memberColor } from '../member-color.ts';
+import { type DrawnFlight, flightShapes } from '../stage/drawn-flights.ts';
 
 const props = defineProps<{ flights: readonly DrawnFlight[] }>();
 

@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed, ref, useId } from 'vue';
-import { countedInDigits } from '../../words/number.js';
-import { memberColor, memberTextColor } from '../member-color.js';
-import type { Hidden, Layout } from '../stage/layout.js';
-import { LOG_WORDS, type MemberWords } from '../stage/member-words.js';
-import type { MemberScene } from '../stage/scene.js';
+import { countedInDigits } from '../../words/number.ts';
+import { memberColor, memberTextColor } from '../member-color.ts';
+import type { Hidden, Layout } from '../stage/layout.ts';
+import { LOG_WORDS, type MemberWords } from '../stage/member-words.ts';
+import type { MemberScene } from '../stage/scene.ts';
 
 const props = defineProps<{
   /** The member's state at the playback time. */

@@ -5,18 +5,18 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
-import { isCore } from '../../search/levels.js';
-import { isPlayground, place } from '../navigation/place.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { ways } from '../shown-run.js';
-import { arrange, zoomFor } from '../stage/arrange.js';
-import { drawFlights, endsOf } from '../stage/drawn-flights.js';
-import type { Point, StageLook } from '../stage/layout.js';
-import { type Link, linksOf } from '../stage/links.js';
-import { memberWords } from '../stage/member-words.js';
-import { fullRingUs, Scenes } from '../stage/scene.js';
-import { useBox } from './box.js';
+import { isCore } from '../../search/levels.ts';
+import { isPlayground, place } from '../navigation/place.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { ways } from '../shown-run.ts';
+import { arrange, zoomFor } from '../stage/arrange.ts';
+import { drawFlights, endsOf } from '../stage/drawn-flights.ts';
+import type { Point, StageLook } from '../stage/layout.ts';
+import { type Link, linksOf } from '../stage/links.ts';
+import { memberWords } from '../stage/member-words.ts';
+import { fullRingUs, Scenes } from '../stage/scene.ts';
+import { useBox } from './box.ts';
 import StageFlights from './stage-flights.vue';
 import StageMember from './stage-member.vue';
 

@@ -1,8 +1,8 @@
 /* The state of the cluster's card: which of its two views is shown, and which request's messages are highlighted. */
 import { computed, nextTick, ref, watch } from 'vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { followRequest } from '../stage/followed-request.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { followRequest } from '../stage/followed-request.ts';
 
 /** What the card of the cluster shows: the members with what moves between them, or the messages over time. */
 export const clusterView = ref<'cluster' | 'messages'>('cluster');

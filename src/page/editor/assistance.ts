@@ -1,10 +1,10 @@
 /* Autocompletion and hover help for the YAML editor. Both look up the key path at the cursor in the JSON Schema of scenarios. */
 import type { Completion, CompletionContext, CompletionResult } from '@codemirror/autocomplete';
 import { parseDocument } from 'yaml';
-import { type Choice, SHIPPED_CHOICES } from '../../scenario/index.js';
-import { jsonSchema } from '../../scenario/json-schema.js';
-import { type KeyPath, valueAt } from '../../scenario/path.js';
-import { cursorPlace } from './cursor-place.js';
+import { type Choice, SHIPPED_CHOICES } from '../../scenario/index.ts';
+import { jsonSchema } from '../../scenario/json-schema.ts';
+import { type KeyPath, valueAt } from '../../scenario/path.ts';
+import { cursorPlace } from './cursor-place.ts';
 
 /** Offers the keys and values that fit where the cursor is. */
 export function completions({ state, pos, explicit }: CompletionContext): CompletionResult | null {

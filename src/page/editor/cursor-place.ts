@@ -2,7 +2,7 @@
  * Finds the key path at the cursor in YAML text, for autocompletion.
  * Example: at the end of `faults: [{ action: cr`, the path is ['faults', 0, 'action'], and a value is expected.
  */
-import type { KeyPath, PathSegment } from '../../scenario/path.js';
+import type { KeyPath, PathSegment } from '../../scenario/path.ts';
 
 /** Where in a scenario the cursor is, found without a parser, since a text that is being written is seldom valid. */
 export interface CursorPlace {

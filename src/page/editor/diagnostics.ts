@@ -2,9 +2,9 @@
 import { type Diagnostic, linter, setDiagnosticsEffect } from '@codemirror/lint';
 import { type EditorState, type Extension, StateField, type Transaction } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
-import { groupBy } from '../../engine/index.js';
-import { readScenario } from '../../explain/read-scenario.js';
-import type { ScenarioError } from '../../scenario/index.js';
+import { groupBy } from '../../engine/index.ts';
+import { readScenario } from '../../explain/read-scenario.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
 
 /** How long a person has to pause before a text is checked, ms. */
 const DEBOUNCE_MS = 250;

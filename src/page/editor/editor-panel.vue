@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { panel } from '../navigation/panel.js';
+import { panel } from '../navigation/panel.ts';
 import YamlEditor from './yaml-editor.vue';
 
 function close(): void {

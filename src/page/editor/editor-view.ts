@@ -10,12 +10,12 @@ import { lintKeymap } from '@codemirror/lint';
 import { Annotation, EditorState } from '@codemirror/state';
 import { EditorView, highlightActiveLine, hoverTooltip, keymap, lineNumbers } from '@codemirror/view';
 import { nextTick, watch } from 'vue';
-import type { ScenarioError } from '../../scenario/index.js';
-import { panel } from '../navigation/panel.js';
-import { session } from '../session.js';
-import { completions, meaningOf } from './assistance.js';
-import { diagnostics, positionOf, scrollToMessages } from './diagnostics.js';
-import { look } from './look.js';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { panel } from '../navigation/panel.ts';
+import { session } from '../session.ts';
+import { completions, meaningOf } from './assistance.ts';
+import { diagnostics, positionOf, scrollToMessages } from './diagnostics.ts';
+import { look } from './look.ts';
 
 /** Marks changes that come from other controls, so that they are not written back to the session. */
 const fromOutside = Annotation.define<boolean>();

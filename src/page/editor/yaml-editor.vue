@@ -1,8 +1,8 @@
 <!-- The place of the YAML editor (editor-view.ts) on the page. -->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue';
-import { session } from '../session.js';
-import { attachEditor, showSessionText } from './editor-view.js';
+import { session } from '../session.ts';
+import { attachEditor, showSessionText } from './editor-view.ts';
 
 const box = useTemplateRef('box');
 

@@ -1,9 +1,9 @@
 <!-- Says that the scenario's YAML has an error, and leads to it. The slot says what the error prevents. Empty for valid YAML. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { session } from '../session.js';
-import { showsStory } from '../story/full-screen.js';
-import { showError } from './editor-view.js';
+import { session } from '../session.ts';
+import { showsStory } from '../story/full-screen.ts';
+import { showError } from './editor-view.ts';
 
 const emit = defineEmits<{ show: [] }>();
 

@@ -4,15 +4,15 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { captionOf } from '../../explain/sentence/comparison.js';
+import { captionOf } from '../../explain/sentence/comparison.ts';
 import BandLegend from '../charts/band-legend.vue';
-import { type Chart, stableAxisLimit } from '../charts/chart.js';
+import { type Chart, stableAxisLimit } from '../charts/chart.ts';
 import ChartPlot from '../charts/chart-plot.vue';
-import { MARGIN } from '../charts/draw.js';
-import { lengthSec } from '../charts/time.js';
-import { useBox } from '../cluster/box.js';
-import { memberTextColor } from '../member-color.js';
-import { session } from '../session.js';
+import { MARGIN } from '../charts/draw.ts';
+import { lengthSec } from '../charts/time.ts';
+import { useBox } from '../cluster/box.ts';
+import { memberTextColor } from '../member-color.ts';
+import { session } from '../session.ts';
 
 const { chart } = defineProps<{ chart: Chart }>();
 

@@ -1,14 +1,14 @@
 <!-- The animated cluster in an embed (the page in an iframe), with the latest event, a play button and a time slider. -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, useTemplateRef } from 'vue';
-import { unbroken } from '../../words/number.js';
-import { lengthSec } from '../charts/time.js';
-import { onKey } from '../cluster/keys.js';
+import { unbroken } from '../../words/number.ts';
+import { lengthSec } from '../charts/time.ts';
+import { onKey } from '../cluster/keys.ts';
 import MemberMenu from '../cluster/member-menu.vue';
 import StagePicture from '../cluster/stage-picture.vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { runStory, timeText } from '../shown-run.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { runStory, timeText } from '../shown-run.ts';
 
 const { isPlaying, nowUs, nowSec } = player;
 const recording = computed(() => session.run.value!.recording);

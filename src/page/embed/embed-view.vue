@@ -5,19 +5,19 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, watchEffect } from 'vue';
-import { sentenceOf } from '../../explain/sentence/sentence.js';
-import { eitherOf } from '../../words/list.js';
-import { unbroken } from '../../words/number.js';
-import { charts } from '../charts/charts.js';
-import { notice, packShown, placeOfSource } from '../navigation/open-place.js';
-import { hashOf } from '../navigation/place.js';
+import { sentenceOf } from '../../explain/sentence/sentence.ts';
+import { eitherOf } from '../../words/list.ts';
+import { unbroken } from '../../words/number.ts';
+import { charts } from '../charts/charts.ts';
+import { notice, packShown, placeOfSource } from '../navigation/open-place.ts';
+import { hashOf } from '../navigation/place.ts';
 import SentenceLine from '../sentence/sentence-line.vue';
-import { session } from '../session.js';
-import { askedQuestion, isAnswerHidden } from '../share/question.js';
-import { currentVerdict } from '../shown-run.js';
-import { currentAnswer, useMoreRuns } from '../verdict/more-runs.js';
+import { session } from '../session.ts';
+import { askedQuestion, isAnswerHidden } from '../share/question.ts';
+import { currentVerdict } from '../shown-run.ts';
+import { currentAnswer, useMoreRuns } from '../verdict/more-runs.ts';
 import MoreRunsOffer from '../verdict/more-runs-offer.vue';
-import { CLUSTER, parseEmbed } from './embed.js';
+import { CLUSTER, parseEmbed } from './embed.ts';
 import EmbedChart from './embed-chart.vue';
 import EmbedCluster from './embed-cluster.vue';
 

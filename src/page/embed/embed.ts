@@ -1,4 +1,4 @@
-import { escapeXml } from '../../report/figures/figure-frame.js';
+import { escapeXml } from '../../report/figures/figure-frame.ts';
 
 /** A part of the page that stands by itself, in an iframe of another page. */
 export interface Embed {

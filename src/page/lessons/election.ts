@@ -2,11 +2,11 @@
  * The lesson on leader election. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it.
  * A `guess` is a quiz question that the run answers. In the final `attempt`, the reader restarts the dead leader.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
-import type { ScenarioLesson } from './lesson.js';
-import { afterInjection, electedUs, firstMoment, halfWayUs, injectedUs, leaderAt, newLeader } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { decisiveVoteUs, electionsOf } from '../stage/elections.ts';
+import type { ScenarioLesson } from './lesson.ts';
+import { afterInjection, electedUs, firstMoment, halfWayUs, injectedUs, leaderAt, newLeader } from './moments.ts';
 
 const SCENARIO = `\
 name: election

@@ -3,9 +3,9 @@
  * bug). Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A `guess` is a quiz
  * question that the run answers. In the final `attempt`, the reader repeats the run without the bug.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { type CheckLesson, estimate } from './lesson.js';
-import { firstMoment, halfWayUs } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { type CheckLesson, estimate } from './lesson.ts';
+import { firstMoment, halfWayUs } from './moments.ts';
 
 /** A counterexample to Election Safety for the mutant `vote-not-remembered`, as short as it gets: three members start, and nothing else. */
 const SCHEDULE = {

@@ -3,8 +3,8 @@
   next step. It scales with the surrounding font size.
 -->
 <script setup lang="ts">
-import { type Guess, keysOf } from './lesson.js';
-import type { Solution } from './walk.js';
+import { type Guess, keysOf } from './lesson.ts';
+import type { Solution } from './walk.ts';
 
 defineProps<{ guess: Guess | undefined; solution: Solution | undefined }>();
 defineEmits<{ choose: [key: number] }>();

@@ -2,11 +2,11 @@
  * The lesson on round robin and pick leader. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs`
  * before it. In the final `attempt`, the reader guesses the effect of another balancer, and then runs it.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { exactValue } from '../../run/measuring/bounds.js';
-import { durationText } from '../../words/duration.js';
-import { estimate, type ScenarioLesson } from './lesson.js';
-import { firstRequest, halfWayUs } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { exactValue } from '../../run/measuring/bounds.ts';
+import { durationText } from '../../words/duration.ts';
+import { estimate, type ScenarioLesson } from './lesson.ts';
+import { firstRequest, halfWayUs } from './moments.ts';
 
 const SCENARIO = `\
 name: in-turn

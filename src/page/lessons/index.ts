@@ -1,17 +1,17 @@
-import { election } from './election.js';
-import { forgottenVote } from './forgotten-vote.js';
-import { inTurn } from './in-turn.js';
-import type { Lesson } from './lesson.js';
-import { lostWrite } from './lost-write.js';
-import { majority } from './majority.js';
-import { partition } from './partition.js';
-import { slowDisk } from './slow-disk.js';
-import { slowNetwork } from './slow-network.js';
-import { splitBrain } from './split-brain.js';
-import { splitVote } from './split-vote.js';
-import { staleReadLesson } from './stale-read.js';
-import { threeDelays } from './three-delays.js';
-import { witness } from './witness.js';
+import { election } from './election.ts';
+import { forgottenVote } from './forgotten-vote.ts';
+import { inTurn } from './in-turn.ts';
+import type { Lesson } from './lesson.ts';
+import { lostWrite } from './lost-write.ts';
+import { majority } from './majority.ts';
+import { partition } from './partition.ts';
+import { slowDisk } from './slow-disk.ts';
+import { slowNetwork } from './slow-network.ts';
+import { splitBrain } from './split-brain.ts';
+import { splitVote } from './split-vote.ts';
+import { staleReadLesson } from './stale-read.ts';
+import { threeDelays } from './three-delays.ts';
+import { witness } from './witness.ts';
 
 export interface Chapter {
   readonly title: string;

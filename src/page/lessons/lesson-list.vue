@@ -1,11 +1,11 @@
 <!-- The searchable index of lessons and puzzles. Each lesson can also be opened as a *story*, a full-screen slide show. -->
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { type Place, storyHashOf } from '../navigation/place.js';
-import { PUZZLES } from '../puzzles/index.js';
-import { solved } from '../puzzles/solved.js';
-import { beginStory } from '../story/full-screen.js';
-import { CHAPTERS, LESSONS, matchesSearch } from './index.js';
+import { type Place, storyHashOf } from '../navigation/place.ts';
+import { PUZZLES } from '../puzzles/index.ts';
+import { solved } from '../puzzles/solved.ts';
+import { beginStory } from '../story/full-screen.ts';
+import { CHAPTERS, LESSONS, matchesSearch } from './index.ts';
 
 defineProps<{ notice?: string | undefined }>();
 

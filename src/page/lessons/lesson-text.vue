@@ -1,9 +1,9 @@
 <!-- Renders a lesson's text. `*word*` is highlighted as a new term, and names of members, such as m1, get their colours. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { unbroken } from '../../words/number.js';
-import { memberTextColor } from '../member-color.js';
-import { session } from '../session.js';
+import { unbroken } from '../../words/number.ts';
+import { memberTextColor } from '../member-color.ts';
+import { session } from '../session.ts';
 
 const { text } = defineProps<{ text: string }>();
 

@@ -7,13 +7,13 @@
 import { onBeforeUnmount, onMounted, toRef, useTemplateRef, watch } from 'vue';
 import ChartsCard from '../charts/charts-card.vue';
 import ClusterCard from '../cluster/cluster-card.vue';
-import { packShown } from '../navigation/open-place.js';
-import { goTo } from '../navigation/place.js';
-import { beginStory } from '../story/full-screen.js';
+import { packShown } from '../navigation/open-place.ts';
+import { goTo } from '../navigation/place.ts';
+import { beginStory } from '../story/full-screen.ts';
 import TimeCard from '../time/time-card.vue';
 import GuessLine from './guess-line.vue';
 import LessonText from './lesson-text.vue';
-import { useWalk } from './walk.js';
+import { useWalk } from './walk.ts';
 
 const props = defineProps<{ name: string; step: number }>();
 

@@ -3,10 +3,10 @@
  * *guess* is a multiple-choice question whose answer is read from the run. Each lesson ends with an *attempt*: the reader
  * guesses the effect of a change, and then sees the changed run.
  */
-import type { Edit } from '../../explain/sentence/edit.js';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import type { ReplayedSchedule } from '../simulate.js';
-import type { StageLook } from '../stage/layout.js';
+import type { Edit } from '../../explain/sentence/edit.ts';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import type { ReplayedSchedule } from '../simulate.ts';
+import type { StageLook } from '../stage/layout.ts';
 
 /** A minute or two about one idea: a run, a few moments of it, and something to try. */
 export type Lesson = ScenarioLesson | CheckLesson;

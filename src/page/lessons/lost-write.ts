@@ -3,10 +3,10 @@
  * playing the `leadUs` before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader
  * changes the balancer.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { estimate, type ScenarioLesson, yesOrNo } from './lesson.js';
-import { electedUs, firstRequest, injectedUs, newLeader, type RecordedRequest, tookUs } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { estimate, type ScenarioLesson, yesOrNo } from './lesson.ts';
+import { electedUs, firstRequest, injectedUs, newLeader, type RecordedRequest, tookUs } from './moments.ts';
 
 const SCENARIO = `\
 name: lost-write

@@ -2,9 +2,9 @@
  * The lesson on quorums. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A
  * `guess` is a quiz question that the run answers. In the final `attempt`, the reader kills a third member.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
 import {
   firstRequest,
   halfWayUs,
@@ -14,7 +14,7 @@ import {
   responseHalfWayUs,
   tookUs,
   writesAfter,
-} from './moments.js';
+} from './moments.ts';
 
 const SCENARIO = `\
 name: majority

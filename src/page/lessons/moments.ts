@@ -4,9 +4,9 @@
  * A `Moment` is a notable event, such as a campaign or the injection of a fault. If the event never happened, its time is
  * undefined or NaN.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { valueAt } from '../../run/recording/lookup.js';
-import type { Moment, Recording, RequestColumn } from '../../run/recording/recording.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { valueAt } from '../../run/recording/lookup.ts';
+import type { Moment, Recording, RequestColumn } from '../../run/recording/recording.ts';
 
 type MomentOf<Kind extends Moment['kind']> = Extract<Moment, { kind: Kind }>;
 

@@ -2,10 +2,10 @@
  * The lesson on a disruptive follower. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs`
  * before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader turns on PreVote.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { electedUs, firstMoment, newLeader } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
+import { electedUs, firstMoment, newLeader } from './moments.ts';
 
 const SCENARIO = `\
 name: partition

@@ -3,10 +3,10 @@
  * before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader makes the disk less
  * slow. The "rings" are the election timers, as the page draws them.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterInjection, electedUs, firstMoment, injectedUs, newLeader } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
+import { afterInjection, electedUs, firstMoment, injectedUs, newLeader } from './moments.ts';
 
 const SCENARIO = `\
 name: slow-disk

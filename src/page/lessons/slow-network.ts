@@ -3,9 +3,9 @@
  * `leadUs` before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader raises the
  * delay. The "rings" are the election timers, as the page draws them.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterInjection, electedUs, halfWayUs, newLeader } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
+import { afterInjection, electedUs, halfWayUs, newLeader } from './moments.ts';
 
 const SCENARIO = `\
 name: slow-network

@@ -3,10 +3,10 @@
  * it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader turns on CheckQuorum. The page
  * draws log entries as "squares", which are hollow until they are committed.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
-import { afterInjection, electedUs, firstMoment, firstRequest, injectedUs, newLeader } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import type { ScenarioLesson } from './lesson.ts';
+import { afterInjection, electedUs, firstMoment, firstRequest, injectedUs, newLeader } from './moments.ts';
 
 const SCENARIO = `\
 name: split-brain

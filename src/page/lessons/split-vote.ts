@@ -3,12 +3,12 @@
  * playing the `leadUs` before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader
  * tries other seeds. The "rings" are the election timers, as the page draws them.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { countWord } from '../../words/number.js';
-import { electionsOf } from '../stage/elections.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterInjection, electedUs, firstMoment, halfWayUs, newLeader } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { countWord } from '../../words/number.ts';
+import { electionsOf } from '../stage/elections.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
+import { afterInjection, electedUs, firstMoment, halfWayUs, newLeader } from './moments.ts';
 
 const SCENARIO = `\
 name: split-vote

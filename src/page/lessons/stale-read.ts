@@ -3,10 +3,10 @@
  * `guess` is a quiz question that the run answers. In the final `attempt`, the reader switches from serializable reads
  * (`sget`) to linearizable ones (`lget`).
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { valueAt } from '../../run/recording/lookup.js';
-import { counted, countWord } from '../../words/number.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { counted, countWord } from '../../words/number.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
 import {
   afterInjection,
   firstMoment,
@@ -14,7 +14,7 @@ import {
   injectedUs,
   type RecordedRequest,
   responseHalfWayUs,
-} from './moments.js';
+} from './moments.ts';
 
 const SCENARIO = `\
 name: stale-read

@@ -2,10 +2,10 @@
  * The lesson on write latency. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A
  * `guess` is a quiz question that the run answers. In the final `attempt`, the reader changes the balancer.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { estimate, type ScenarioLesson } from './lesson.js';
-import { firstRequest, halfWayUs, type RecordedRequest, responseHalfWayUs, tookUs } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { estimate, type ScenarioLesson } from './lesson.ts';
+import { firstRequest, halfWayUs, type RecordedRequest, responseHalfWayUs, tookUs } from './moments.ts';
 
 const SCENARIO = `\
 name: three-delays

@@ -5,13 +5,13 @@
  * outcome shows the *attempt*, a second run with one change. The current step is in the URL, so navigation is by links.
  */
 import { type ComputedRef, computed, type Ref, shallowRef, watch } from 'vue';
-import { asksForStory, hashOf, type Place, storyHashOf } from '../navigation/place.js';
-import { playTo } from '../player.js';
-import { PUZZLES } from '../puzzles/index.js';
-import { type PlayedRun, session } from '../session.js';
-import type { StageLook } from '../stage/layout.js';
-import { LESSONS } from './index.js';
-import { type Guess, keysOf, type Lesson, type LessonStep, stepsOf } from './lesson.js';
+import { asksForStory, hashOf, type Place, storyHashOf } from '../navigation/place.ts';
+import { playTo } from '../player.ts';
+import { PUZZLES } from '../puzzles/index.ts';
+import { type PlayedRun, session } from '../session.ts';
+import type { StageLook } from '../stage/layout.ts';
+import { LESSONS } from './index.ts';
+import { type Guess, keysOf, type Lesson, type LessonStep, stepsOf } from './lesson.ts';
 
 /** How a guess came out. */
 export interface Solution {

@@ -2,10 +2,10 @@
  * The lesson on losing a data centre. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before
  * it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader removes the witness.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterInjection, electedUs, injectedUs, lastInjectedUs, newLeader, writesAfter } from './moments.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { type ScenarioLesson, yesOrNo } from './lesson.ts';
+import { afterInjection, electedUs, injectedUs, lastInjectedUs, newLeader, writesAfter } from './moments.ts';
 
 const SCENARIO = `\
 name: witness

@@ -7,13 +7,13 @@
  * link, which has no suffix, opens what was shared. Other tabs do not have the draft, and ignore the suffix.
  */
 import { watch } from 'vue';
-import { session } from '../session.js';
-import { isExercise, ownQuestion } from '../share/question.js';
-import { readForm, type SweepForm } from '../sweep/form.js';
-import { form, isSweeping, showForm } from '../sweep/shown-sweep.js';
-import { panel } from './panel.js';
-import { addDraftToUrl, isPlayground, place } from './place.js';
-import { readFromTab, storeInTab } from './tab-storage.js';
+import { session } from '../session.ts';
+import { isExercise, ownQuestion } from '../share/question.ts';
+import { readForm, type SweepForm } from '../sweep/form.ts';
+import { form, isSweeping, showForm } from '../sweep/shown-sweep.ts';
+import { panel } from './panel.ts';
+import { addDraftToUrl, isPlayground, place } from './place.ts';
+import { readFromTab, storeInTab } from './tab-storage.ts';
 
 interface Draft {
   readonly text: string;

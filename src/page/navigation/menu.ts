@@ -3,7 +3,7 @@
  * A scenario whose question takes a whole sweep is not in the menu.
  */
 
-import { applyEdits, type Edit } from '../../explain/sentence/edit.js';
+import { applyEdits, type Edit } from '../../explain/sentence/edit.ts';
 
 export interface MenuEntry {
   /** The built-in scenario. */

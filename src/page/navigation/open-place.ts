@@ -5,17 +5,17 @@
  * URL. The *pinned* scenario is the one that it is compared with. A change that the URL does not hold yet is a *draft* (draft.ts).
  */
 import { ref, watch } from 'vue';
-import { parseEmbed } from '../embed/embed.js';
-import { QUESTIONS } from '../lessons/questions.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
-import { isExercise, ownQuestion, restoreQuestion, shownRun } from '../share/question.js';
-import { openingUs } from '../stage/elections.js';
-import { formProblem, restoreSweep, sharedSweep } from '../sweep/shown-sweep.js';
-import { endDraft, leaveDraft, resumeDraft } from './draft.js';
-import { isAlreadyShown, isPlayground, type Place, place, updateUrl } from './place.js';
-import { questionNamed, SHIPPED } from './shipped.js';
+import { parseEmbed } from '../embed/embed.ts';
+import { QUESTIONS } from '../lessons/questions.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.ts';
+import { isExercise, ownQuestion, restoreQuestion, shownRun } from '../share/question.ts';
+import { openingUs } from '../stage/elections.ts';
+import { formProblem, restoreSweep, sharedSweep } from '../sweep/shown-sweep.ts';
+import { endDraft, leaveDraft, resumeDraft } from './draft.ts';
+import { isAlreadyShown, isPlayground, type Place, place, updateUrl } from './place.ts';
+import { questionNamed, SHIPPED } from './shipped.ts';
 
 /** What the reader should know about the link that was opened; empty if nothing. */
 export const notice = ref('');

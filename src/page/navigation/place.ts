@@ -1,6 +1,6 @@
 /* The page's hash router. A `Place` is a route: `#/lessons/election/3` is { kind: 'lesson', name: 'election', stop: 3 }. */
 import { computed, ref, watch } from 'vue';
-import { readFromTab, storeInTab } from './tab-storage.js';
+import { readFromTab, storeInTab } from './tab-storage.ts';
 
 /** A place that shows the playground. */
 type PlaygroundPlace =

@@ -1,11 +1,11 @@
 <!-- The menu above the playground: a few example questions, and a "More" drop-down with those of all built-in scenarios. -->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue';
-import { unbroken } from '../../words/number.js';
-import { QUESTIONS } from '../lessons/questions.js';
-import { askedQuestion } from '../share/question.js';
-import { MENU } from './menu.js';
-import { place } from './place.js';
+import { unbroken } from '../../words/number.ts';
+import { QUESTIONS } from '../lessons/questions.ts';
+import { askedQuestion } from '../share/question.ts';
+import { MENU } from './menu.ts';
+import { place } from './place.ts';
 
 const more = useTemplateRef<HTMLDetailsElement>('more');
 

@@ -1,8 +1,8 @@
 <!-- A bar with a Stop button that appears while a slow simulation runs. It also stops a run that exceeds the time limit. -->
 <script setup lang="ts">
 import { onBeforeUnmount, ref, watch } from 'vue';
-import { session } from '../session.js';
-import { place } from './place.js';
+import { session } from '../session.ts';
+import { place } from './place.ts';
 
 /** A run that takes longer than this gets a notice, ms. */
 const NOTICE_AFTER_MS = 800;

@@ -1,7 +1,7 @@
 /* The built-in scenarios of scenarios/, bundled into the page, and the questions that are asked with them. */
 
-import { QUESTIONS, type Question } from '../lessons/questions.js';
-import { MENU_ENTRIES, scenariosOf } from './menu.js';
+import { QUESTIONS, type Question } from '../lessons/questions.ts';
+import { MENU_ENTRIES, scenariosOf } from './menu.ts';
 
 const FILES = import.meta.glob<string>('../../../scenarios/*.yaml', {
   query: '?raw',

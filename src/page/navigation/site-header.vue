@@ -1,12 +1,12 @@
 <!-- The page's header: links to the main views, and the playground's Sweep, YAML and Share buttons. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { content } from '../report/content.js';
-import { openedCounterexample, showsReport } from '../report/opened.js';
+import { content } from '../report/content.ts';
+import { openedCounterexample, showsReport } from '../report/opened.ts';
 import StoryEntry from '../story/story-entry.vue';
-import { isSweeping, toggleSweep } from '../sweep/shown-sweep.js';
-import { panel, togglePanel } from './panel.js';
-import { isPlayground, lastPlayground, place } from './place.js';
+import { isSweeping, toggleSweep } from '../sweep/shown-sweep.ts';
+import { panel, togglePanel } from './panel.ts';
+import { isPlayground, lastPlayground, place } from './place.ts';
 
 const pages = computed(() => [
   { hash: lastPlayground.value, text: 'Playground', isShown: isPlayground(place.value) },

@@ -2,12 +2,12 @@
  * The playground's puzzles. The reader sets a puzzle's `knobs` (its controls), `cases` turns that choice into scenarios,
  * and `judge` passes or fails the run of each. If a puzzle has a `cost`, only a choice with the minimum cost solves it.
  */
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { firstRequest } from '../lessons/moments.js';
-import { type Choice, type Puzzle, type PuzzleOutcome, plainOptions } from './puzzle.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { durationText } from '../../words/duration.ts';
+import { capital } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { firstRequest } from '../lessons/moments.ts';
+import { type Choice, type Puzzle, type PuzzleOutcome, plainOptions } from './puzzle.ts';
 
 /** When members are killed. The rest of the run is long enough for several elections. */
 const INJECTION_US = 1_000_000;

@@ -1,6 +1,6 @@
 <!-- One control (*knob*) of a puzzle: checkboxes if it selects members, otherwise radio buttons. -->
 <script setup lang="ts">
-import type { Knob } from './puzzle.js';
+import type { Knob } from './puzzle.ts';
 
 defineProps<{ knob: Knob; chosen: readonly string[] }>();
 defineEmits<{ pick: [value: string] }>();

@@ -5,18 +5,18 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
-import { counted } from '../../words/number.js';
-import { onKey } from '../cluster/keys.js';
+import { counted } from '../../words/number.ts';
+import { onKey } from '../cluster/keys.ts';
 import PlayControls from '../cluster/play-controls.vue';
 import StagePicture from '../cluster/stage-picture.vue';
 import LessonText from '../lessons/lesson-text.vue';
-import { player, playTo } from '../player.js';
-import { type PlayedRun, session } from '../session.js';
+import { player, playTo } from '../player.ts';
+import { type PlayedRun, session } from '../session.ts';
 import TimeCard from '../time/time-card.vue';
-import { PUZZLES } from './index.js';
-import { type Choice, firstChoice, gradeOf, type Knob, type PuzzleCase, type PuzzleOutcome } from './puzzle.js';
+import { PUZZLES } from './index.ts';
+import { type Choice, firstChoice, gradeOf, type Knob, type PuzzleCase, type PuzzleOutcome } from './puzzle.ts';
 import PuzzleKnob from './puzzle-knob.vue';
-import { markSolved } from './solved.js';
+import { markSolved } from './solved.ts';
 
 const props = defineProps<{ name: string }>();
 

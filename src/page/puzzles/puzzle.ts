@@ -1,4 +1,4 @@
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
 
 /** A task with a few things to choose. Whether a choice solves it is found out by simulating it. */
 export interface Puzzle {

@@ -1,6 +1,6 @@
 <!-- In an HTML report of several runs, the link from an opened run back to the report's text. -->
 <script setup lang="ts">
-import { content } from './content.js';
+import { content } from './content.ts';
 </script>
 
 <template>

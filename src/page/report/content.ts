@@ -1,6 +1,6 @@
 /* An HTML report is the playground's page with two more elements: its data as JSON, and its text as static HTML. */
-import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
-import type { SharedRun } from '../share/link.js';
+import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.ts';
+import type { SharedRun } from '../share/link.ts';
 
 /** A report that the page saves has all that a link would have, and the finished runs of its sweep. */
 export interface SavedContent extends ReportContent {

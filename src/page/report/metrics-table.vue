@@ -1,8 +1,8 @@
 <!-- In the report of a single run: the table of its most important metrics, which the report also has without scripts. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { metricsTable } from '../../explain/report/run-section.js';
-import { session } from '../session.js';
+import { metricsTable } from '../../explain/report/run-section.ts';
+import { session } from '../session.ts';
 
 const table = computed(() => metricsTable(session.run.value!.result));
 </script>

@@ -5,20 +5,20 @@
  * if stored, say which fault caused what, and save the page from computing that again.
  */
 import { computed, ref } from 'vue';
-import { registerPlugIns } from '../../explain/read-scenario.js';
-import { unpackData, unpackRecording } from '../../explain/recording/packed.js';
-import type { ScenarioRun } from '../../explain/report/content.js';
-import { textOfRun } from '../../explain/report/run-list.js';
-import { leaveDraft, resumeDraft } from '../navigation/draft.js';
-import { panel } from '../navigation/panel.js';
-import { withoutDraft } from '../navigation/place.js';
-import { player } from '../player.js';
-import { session, validScenario } from '../session.js';
-import { restoreQuestion } from '../share/question.js';
-import { restoreResults, type SavedResults } from '../sweep/running-sweep.js';
-import { plan, restoreSweep } from '../sweep/shown-sweep.js';
-import { cacheFindings } from '../verdict/experiments.js';
-import { content } from './content.js';
+import { registerPlugIns } from '../../explain/read-scenario.ts';
+import { unpackData, unpackRecording } from '../../explain/recording/packed.ts';
+import type { ScenarioRun } from '../../explain/report/content.ts';
+import { textOfRun } from '../../explain/report/run-list.ts';
+import { leaveDraft, resumeDraft } from '../navigation/draft.ts';
+import { panel } from '../navigation/panel.ts';
+import { withoutDraft } from '../navigation/place.ts';
+import { player } from '../player.ts';
+import { session, validScenario } from '../session.ts';
+import { restoreQuestion } from '../share/question.ts';
+import { restoreResults, type SavedResults } from '../sweep/running-sweep.ts';
+import { plan, restoreSweep } from '../sweep/shown-sweep.ts';
+import { cacheFindings } from '../verdict/experiments.ts';
+import { content } from './content.ts';
 
 /** The run that is open: its index in `content.runs`. */
 const opened = ref<number>();

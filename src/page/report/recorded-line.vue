@@ -4,8 +4,8 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { durationText } from '../../words/duration.js';
-import { session } from '../session.js';
+import { durationText } from '../../words/duration.ts';
+import { session } from '../session.ts';
 
 const { run, isRunning } = session;
 /** Says what a *thinned* recording, which omits messages and requests to save space, still contains. */

@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed, watch } from 'vue';
-import { violationSection } from '../../explain/report/violation-section.js';
-import { stepTexts } from '../../explain/words/step-text.js';
-import { type Counterexample, describeCluster } from '../../search/counterexample.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
+import { violationSection } from '../../explain/report/violation-section.ts';
+import { stepTexts } from '../../explain/words/step-text.ts';
+import { type Counterexample, describeCluster } from '../../search/counterexample.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
 
 const { counterexample } = defineProps<{ counterexample: Counterexample }>();
 const steps = computed(() => stepTexts(counterexample));

@@ -2,7 +2,7 @@
 <script setup lang="ts">
 import { least } from 'd3-array';
 import { computed, nextTick, ref, shallowRef } from 'vue';
-import type { MenuChoice } from '../../explain/sentence/control.js';
+import type { MenuChoice } from '../../explain/sentence/control.ts';
 
 defineOptions({ inheritAttrs: false });
 const { choices } = defineProps<{ label: string; choices: readonly MenuChoice[] }>();

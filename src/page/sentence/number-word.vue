@@ -1,9 +1,9 @@
 <!-- An inline number that can be dragged sideways, typed, or changed with the arrow keys. A refused text stays in its field. -->
 <script setup lang="ts">
 import { nextTick, onBeforeUnmount, ref, watch } from 'vue';
-import type { NumberInput } from '../../explain/sentence/control.js';
-import { valueAfter } from '../../explain/sentence/number-control.js';
-import type { TypedNumber } from '../../explain/sentence/typed-number.js';
+import type { NumberInput } from '../../explain/sentence/control.ts';
+import { valueAfter } from '../../explain/sentence/number-control.ts';
+import type { TypedNumber } from '../../explain/sentence/typed-number.ts';
 
 const { input, text, read } = defineProps<{
   label: string;

@@ -5,16 +5,16 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUpdate, onUpdated, ref, shallowRef } from 'vue';
-import { additionsTo } from '../../explain/sentence/additions.js';
-import { comparisonsOf, differencesOf } from '../../explain/sentence/comparison.js';
-import type { MenuChoice, NumberInput } from '../../explain/sentence/control.js';
-import type { Edit } from '../../explain/sentence/edit.js';
-import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
-import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.js';
-import { checkTypedNumber } from '../../explain/sentence/typed-number.js';
-import { SHIPPED_CHOICES } from '../../scenario/index.js';
+import { additionsTo } from '../../explain/sentence/additions.ts';
+import { comparisonsOf, differencesOf } from '../../explain/sentence/comparison.ts';
+import type { MenuChoice, NumberInput } from '../../explain/sentence/control.ts';
+import type { Edit } from '../../explain/sentence/edit.ts';
+import { inOrderOfTime } from '../../explain/sentence/fault-clause.ts';
+import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.ts';
+import { checkTypedNumber } from '../../explain/sentence/typed-number.ts';
+import { SHIPPED_CHOICES } from '../../scenario/index.ts';
 import YamlError from '../editor/yaml-error.vue';
-import { session, validScenario } from '../session.js';
+import { session, validScenario } from '../session.ts';
 import ChoiceMenu from './choice-menu.vue';
 import NumberWord from './number-word.vue';
 

@@ -3,11 +3,11 @@
  * A *calm* run has neither faults nor elections. The *story* is the list of a run's events, each with a sentence.
  */
 import { greatest } from 'd3-array';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import type { NarratedEvent } from '../../explain/why/story.js';
-import { faultSpans } from '../../run/recording/fault-spans.js';
-import { lengthOf } from '../../run/summary/summary.js';
-import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import type { NarratedEvent } from '../../explain/why/story.ts';
+import { faultSpans } from '../../run/recording/fault-spans.ts';
+import { lengthOf } from '../../run/summary/summary.ts';
+import { decisiveVoteUs, electionsOf } from '../stage/elections.ts';
 
 /** The excerpt of a run that best explains its result. */
 export interface DecisiveSeconds {

@@ -4,17 +4,17 @@
 -->
 <script setup lang="ts">
 import { computed, ref, watchEffect } from 'vue';
-import type { Control } from '../../explain/sentence/control.js';
-import { sentenceOf } from '../../explain/sentence/sentence.js';
-import { charts } from '../charts/charts.js';
-import { addressOf, CLUSTER, type Embed, embedCode } from '../embed/embed.js';
-import { hashOf } from '../navigation/place.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
+import type { Control } from '../../explain/sentence/control.ts';
+import { sentenceOf } from '../../explain/sentence/sentence.ts';
+import { charts } from '../charts/charts.ts';
+import { addressOf, CLUSTER, type Embed, embedCode } from '../embed/embed.ts';
+import { hashOf } from '../navigation/place.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
 import CopyButton from './copy-button.vue';
-import { packRun } from './link.js';
-import { pageAddress } from './page-address.js';
-import { askedQuestion, shownRun } from './question.js';
+import { packRun } from './link.ts';
+import { pageAddress } from './page-address.ts';
+import { askedQuestion, shownRun } from './question.ts';
 
 const HEIGHTS_PX = { cluster: 580, chart: 460 } as const;
 

@@ -2,12 +2,12 @@
  * Encodes a run for a shareable URL, and decodes such links, which are untrusted. The *packed* form is a format digit,
  * followed by base64url(deflate(JSON)) of [version, atS, text, pinned?, question?, hidesAnswer?, sweep?].
  */
-import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.js';
-import { withWritten } from '../../explain/sentence/splice.js';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
-import { namedFiles, parseScenario } from '../../scenario/parse.js';
-import { type KeyPath, valueAt } from '../../scenario/path.js';
-import { readForm, type SweepForm } from '../sweep/form.js';
+import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.ts';
+import { withWritten } from '../../explain/sentence/splice.ts';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { namedFiles, parseScenario } from '../../scenario/parse.ts';
+import { type KeyPath, valueAt } from '../../scenario/path.ts';
+import { readForm, type SweepForm } from '../sweep/form.ts';
 
 /** What a link opens: a run and a moment of it, or a sweep of its scenario. */
 export interface SharedRun {

@@ -3,7 +3,7 @@
  * entered the URL of a hosted copy. A URL's *reach* says who can open it: this computer, its network, or the web.
  */
 import { computed, ref, watch } from 'vue';
-import { isPrivate, type Reach, reachOf, webAddress } from './reach.js';
+import { isPrivate, type Reach, reachOf, webAddress } from './reach.ts';
 
 const STORAGE_KEY = 'etcdsim-web-copy';
 

@@ -5,9 +5,9 @@
  * Lengths are in layout units: the sheet is `WIDTH` units wide, and each unit is `scale` pixels.
  */
 import { encode } from 'uqr';
-import { COLORS } from '../../report/figures/colors.js';
-import { unbroken } from '../../words/number.js';
-import { timeText } from '../shown-run.js';
+import { COLORS } from '../../report/figures/colors.ts';
+import { unbroken } from '../../words/number.ts';
+import { timeText } from '../shown-run.ts';
 
 /** The content of a shared image, besides the cluster. */
 export interface PictureWords {

@@ -3,13 +3,13 @@
  * The question is the user's own, or else one of the playground's examples (`QUESTIONS`), or else one of its menu.
  */
 import { computed, ref } from 'vue';
-import { QUESTIONS } from '../lessons/questions.js';
-import { menuQuestion } from '../navigation/shipped.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { currentVerdict } from '../shown-run.js';
-import { sharedSweep } from '../sweep/shown-sweep.js';
-import type { SharedRun } from './link.js';
+import { QUESTIONS } from '../lessons/questions.ts';
+import { menuQuestion } from '../navigation/shipped.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { currentVerdict } from '../shown-run.ts';
+import { sharedSweep } from '../sweep/shown-sweep.ts';
+import type { SharedRun } from './link.ts';
 
 /** The reader's own question, or that of whoever sent the link; empty if there is none. */
 export const ownQuestion = ref('');

@@ -3,24 +3,24 @@
  * `content` is that JSON if the running page is itself a report.
  */
 
-import { packData } from '../../explain/recording/packed.js';
-import { CONTENT_ID, REPORT_ID } from '../../explain/report/content.js';
-import { reportDocument } from '../../explain/report/document.js';
-import { runSection } from '../../explain/report/run-section.js';
-import type { ReportSection, SectionCell } from '../../explain/report/section.js';
-import { sweepReport } from '../../explain/sweep/sweep-report.js';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
-import { content, type SavedContent } from '../report/content.js';
-import { openedFailures } from '../report/opened.js';
-import { type PlayedRun, session } from '../session.js';
-import { plainVerdict } from '../shown-run.js';
-import { toSweptScenario } from '../sweep/plan.js';
-import { runningSweepOf, savedResultsOf } from '../sweep/running-sweep.js';
-import { plan } from '../sweep/shown-sweep.js';
-import { findings } from '../verdict/experiments.js';
-import { headlineOf } from '../verdict/headline.js';
-import { withoutSecrets } from './link.js';
-import { shownRun } from './question.js';
+import { packData } from '../../explain/recording/packed.ts';
+import { CONTENT_ID, REPORT_ID } from '../../explain/report/content.ts';
+import { reportDocument } from '../../explain/report/document.ts';
+import { runSection } from '../../explain/report/run-section.ts';
+import type { ReportSection, SectionCell } from '../../explain/report/section.ts';
+import { sweepReport } from '../../explain/sweep/sweep-report.ts';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { content, type SavedContent } from '../report/content.ts';
+import { openedFailures } from '../report/opened.ts';
+import { type PlayedRun, session } from '../session.ts';
+import { plainVerdict } from '../shown-run.ts';
+import { toSweptScenario } from '../sweep/plan.ts';
+import { runningSweepOf, savedResultsOf } from '../sweep/running-sweep.ts';
+import { plan } from '../sweep/shown-sweep.ts';
+import { findings } from '../verdict/experiments.ts';
+import { headlineOf } from '../verdict/headline.ts';
+import { withoutSecrets } from './link.ts';
+import { shownRun } from './question.ts';
 
 /** Hands a file to the reader, as a download. */
 export function saveFile(name: string, content: Blob | string, type = 'text/plain'): void {

@@ -5,25 +5,25 @@
 -->
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue';
-import { saveCharts } from '../charts/save-charts.js';
-import { animationOf } from '../cluster/animation.js';
-import { clusterView } from '../cluster/view.js';
+import { saveCharts } from '../charts/save-charts.ts';
+import { animationOf } from '../cluster/animation.ts';
+import { clusterView } from '../cluster/view.ts';
 import YamlError from '../editor/yaml-error.vue';
-import { packShown } from '../navigation/open-place.js';
-import { panel } from '../navigation/panel.js';
-import { hashOf, isPlayground, place } from '../navigation/place.js';
-import { content } from '../report/content.js';
-import { session } from '../session.js';
-import { isSweeping, plan } from '../sweep/shown-sweep.js';
+import { packShown } from '../navigation/open-place.ts';
+import { panel } from '../navigation/panel.ts';
+import { hashOf, isPlayground, place } from '../navigation/place.ts';
+import { content } from '../report/content.ts';
+import { session } from '../session.ts';
+import { isSweeping, plan } from '../sweep/shown-sweep.ts';
 import CommandLine from './command-line.vue';
 import CopyButton from './copy-button.vue';
 import EmbedForm from './embed-form.vue';
-import { MAX_QUESTION } from './link.js';
-import { linkReach, ownReach, pageAddress, webCopy } from './page-address.js';
-import { type PictureFormat, pictureOf } from './picture.js';
-import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './question.js';
-import { isPrivate, webAddress } from './reach.js';
-import { fileNameOf, saveFile, saveReport } from './save.js';
+import { MAX_QUESTION } from './link.ts';
+import { linkReach, ownReach, pageAddress, webCopy } from './page-address.ts';
+import { type PictureFormat, pictureOf } from './picture.ts';
+import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './question.ts';
+import { isPrivate, webAddress } from './reach.ts';
+import { fileNameOf, saveFile, saveReport } from './save.ts';
 
 const { run, replication } = session;
 const box = useTemplateRef('box');

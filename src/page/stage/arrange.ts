@@ -2,12 +2,12 @@
  * Chooses the layout of the *stage*, the page's drawing of the cluster. A *roomy* layout has large members with their
  * terms and logs; if those would overlap, the layout is computed again with small members.
  */
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { roundTripUs } from '../../scenario/resolve-network.js';
-import { isCrowded } from './crowding.js';
-import { evenLayout } from './even-layout.js';
-import type { Layout, LayoutInput, Size, StageLook } from './layout.js';
-import { zoneLayout } from './zone-layout.js';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { roundTripUs } from '../../scenario/resolve-network.ts';
+import { isCrowded } from './crowding.ts';
+import { evenLayout } from './even-layout.ts';
+import type { Layout, LayoutInput, Size, StageLook } from './layout.ts';
+import { zoneLayout } from './zone-layout.ts';
 
 /** A narrower stage gets the layout for phones. */
 const NARROW_PX = 480;

@@ -2,7 +2,7 @@
  * Detects overlaps in a layout of the cluster's drawing. Each member is a circle with a label on one side. An `Area` is a
  * rectangle whose x and y are its centre.
  */
-import type { Area, Layout, Point, Side } from './layout.js';
+import type { Area, Layout, Point, Side } from './layout.ts';
 
 /** The room that a large member's role, term, log and note take, px. Beside its circle, the term has a line of its own. */
 const BESIDE = { width: 66, height: 60 };

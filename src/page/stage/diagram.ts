@@ -3,11 +3,11 @@
  * Each `Way` (one trip of a message, request or response) becomes an arrow. Labels are placed greedily, by descending
  * `rank` (priority), and are dropped where they would overlap. If there are too many ways to draw, the diagram shows a sample.
  */
-import { momentMark } from '../../explain/words/moment-text.js';
-import { lastIndexUntil } from '../../run/recording/lookup.js';
-import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
-import type { FollowedRequest } from './followed-request.js';
-import type { Way, WayPoint, Ways } from './ways.js';
+import { momentMark } from '../../explain/words/moment-text.ts';
+import { lastIndexUntil } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES, type Role } from '../../run/recording/recording.ts';
+import type { FollowedRequest } from './followed-request.ts';
+import type { Way, WayPoint, Ways } from './ways.ts';
 
 /** A space-time diagram (Lamport 1978) of a stretch of a run: time to the right, one line per member and apiserver. */
 export interface Diagram {

@@ -4,9 +4,9 @@
  * A flight's `way` describes the message and its two endpoints (`WayPoint`). Its `progress` goes from 0 at the sender to 1
  * at the receiver.
  */
-import type { Layout, Point } from './layout.js';
-import type { Flight } from './scene.js';
-import type { WayPoint } from './ways.js';
+import type { Layout, Point } from './layout.ts';
+import type { Flight } from './scene.ts';
+import type { WayPoint } from './ways.ts';
 
 /** A flight as it is drawn: a dot with a tail, and a label if there is room. */
 export interface DrawnFlight {

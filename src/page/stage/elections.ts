@@ -1,6 +1,6 @@
 /* Finds the elections in a recorded run, and the points in time around them that the player jumps to. */
-import { lastIndexUntil } from '../../run/recording/lookup.js';
-import type { Recording } from '../../run/recording/recording.js';
+import { lastIndexUntil } from '../../run/recording/lookup.ts';
+import type { Recording } from '../../run/recording/recording.ts';
 
 /** A stretch of time in which members ask for votes. */
 export interface Election {

@@ -5,8 +5,8 @@
  * `isNarrow` means a phone, `isRoomy` means large members with full labels, and `isStacked` that apiservers run on the
  * members' hosts.
  */
-import { durationText } from '../../words/duration.js';
-import type { Layout, LayoutInput, Point, Side, Size } from './layout.js';
+import { durationText } from '../../words/duration.ts';
+import type { Layout, LayoutInput, Point, Side, Size } from './layout.ts';
 
 /** From this height on, there is room for labels above the highest members, px. */
 const TALL = 300;

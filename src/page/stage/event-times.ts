@@ -1,7 +1,7 @@
 /* The points in time that the player's "one event back" and "one event forward" buttons step through. */
-import { lastIndexUntil } from '../../run/recording/lookup.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { isHeartbeat } from './message-words.js';
+import { lastIndexUntil } from '../../run/recording/lookup.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { isHeartbeat } from './message-words.ts';
 
 /**
  * The moments at which something visible happens: a message or a request leaves or arrives, or a member changes.

@@ -2,10 +2,10 @@
  * Finds the trips across the network that belong to one client request, so that the diagram can highlight them: those of its attempts,
  * and the Raft messages that the request's dialog lists. `row` is the request's index in `Recording.requests`. A `Way` is one drawn trip.
  */
-import { firstMessage } from '../../explain/why/wait-chain.js';
-import { followAttempts } from '../../explain/why/waits.js';
-import type { Recording } from '../../run/recording/recording.js';
-import type { Way } from './ways.js';
+import { firstMessage } from '../../explain/why/wait-chain.ts';
+import { followAttempts } from '../../explain/why/waits.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import type { Way } from './ways.ts';
 
 /** A request with all messages that it caused, until its response. */
 export interface FollowedRequest {

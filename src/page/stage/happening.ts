@@ -3,12 +3,12 @@
  * already in words), then minor events, then messages and requests. A `Way` is one drawn trip of a message, request or
  * response.
  */
-import type { NarratedEvent } from '../../explain/why/story.js';
-import { minorMomentText } from '../../explain/words/moment-text.js';
-import { lastIndexUntil } from '../../run/recording/lookup.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { messageWords } from './message-words.js';
-import type { Way, Ways } from './ways.js';
+import type { NarratedEvent } from '../../explain/why/story.ts';
+import { minorMomentText } from '../../explain/words/moment-text.ts';
+import { lastIndexUntil } from '../../run/recording/lookup.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { messageWords } from './message-words.ts';
+import type { Way, Ways } from './ways.ts';
 
 interface NarratedRun {
   readonly recording: Recording;

@@ -3,12 +3,12 @@
  * YAML or remove them from it.
  */
 import { parseDocument } from 'yaml';
-import type { Edit } from '../../explain/sentence/edit.js';
-import { wordsOfFault } from '../../explain/words/fault-words.js';
-import type { FaultConfig } from '../../model/faults/index.js';
-import { faultSpans } from '../../run/recording/fault-spans.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { exactDuration } from '../../words/duration.js';
+import type { Edit } from '../../explain/sentence/edit.ts';
+import { wordsOfFault } from '../../explain/words/fault-words.ts';
+import type { FaultConfig } from '../../model/faults/index.ts';
+import { faultSpans } from '../../run/recording/fault-spans.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { exactDuration } from '../../words/duration.ts';
 
 /** Something that a person can do to a member while the cluster runs. */
 export interface Intervention {

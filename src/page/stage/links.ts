@@ -2,8 +2,8 @@
  * Decides which links the cluster's drawing shows at one moment, and which of them are cut. A member's `conditions` are
  * its active faults. Members and apiservers (*clients*) are identified by their indexes.
  */
-import type { Condition, MemberScene } from './scene.js';
-import type { WayPoint } from './ways.js';
+import type { Condition, MemberScene } from './scene.ts';
+import type { WayPoint } from './ways.ts';
 
 /** A connection between two members, or between an apiserver and a member. */
 export interface Link {

@@ -1,7 +1,7 @@
 /* The label of a member in the cluster's drawing, from its state at one moment. Its `conditions` are its active faults. */
-import type { FaultEffect } from '../../model/faults/index.js';
-import { durationText } from '../../words/duration.js';
-import type { MemberScene } from './scene.js';
+import type { FaultEffect } from '../../model/faults/index.ts';
+import { durationText } from '../../words/duration.ts';
+import type { MemberScene } from './scene.ts';
 
 export interface MemberWords {
   /** `leader`, or what has stopped it: `killed`. */

@@ -1,5 +1,5 @@
 /* Plain-English labels and descriptions of Raft messages, for the cluster's animation and the message diagram. */
-import type { Recording } from '../../run/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.ts';
 
 /** What a Raft message between members is about. */
 export type MessageKind = 'vote' | 'entries' | 'heartbeat' | 'client' | 'other';

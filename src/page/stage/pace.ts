@@ -1,5 +1,5 @@
-import type { Recording } from '../../run/recording/recording.js';
-import type { Election } from './elections.js';
+import type { Recording } from '../../run/recording/recording.ts';
+import type { Election } from './elections.ts';
 
 /** Simulated seconds per second of watching. */
 export const SPEEDS = [1, 1 / 2, 1 / 5, 1 / 10, 1 / 20, 1 / 50, 1 / 100, 1 / 200, 1 / 500, 1 / 1000] as const;

@@ -4,13 +4,13 @@
  * *flight* is its position at that moment. A message that takes far longer than usual is *held up*, and is drawn waiting
  * halfway.
  */
-import { wordsOfFault } from '../../explain/words/fault-words.js';
-import type { FaultEffect } from '../../model/faults/index.js';
-import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.js';
-import { lastIndexUntil, Spans, valueAt } from '../../run/recording/lookup.js';
-import { type MemberStates, type Recording, ROLES, type Role } from '../../run/recording/recording.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Way, Ways } from './ways.js';
+import { wordsOfFault } from '../../explain/words/fault-words.ts';
+import type { FaultEffect } from '../../model/faults/index.ts';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
+import { lastIndexUntil, Spans, valueAt } from '../../run/recording/lookup.ts';
+import { type MemberStates, type Recording, ROLES, type Role } from '../../run/recording/recording.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import type { Way, Ways } from './ways.ts';
 
 /** Everything that the stage shows at one moment. */
 interface Scene {

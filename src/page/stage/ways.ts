@@ -4,10 +4,10 @@
  * A *way* is one trip across the network: of a Raft message, of a client's request, or of its response. The recording
  * stores messages and requests as tables of columns, in which NaN is the time of something that never happened.
  */
-import { type Attempt, attemptsOf } from '../../run/recording/attempts.js';
-import { Spans } from '../../run/recording/lookup.js';
-import type { Recording } from '../../run/recording/recording.js';
-import { type MessageKind, messageWords } from './message-words.js';
+import { type Attempt, attemptsOf } from '../../run/recording/attempts.ts';
+import { Spans } from '../../run/recording/lookup.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import { type MessageKind, messageWords } from './message-words.ts';
 
 /** A sender or receiver. */
 export interface WayPoint {

@@ -6,9 +6,9 @@
  * members' hosts.
  */
 import { sum } from 'd3-array';
-import { durationText } from '../../words/duration.js';
-import { shapeSizesOf } from './even-layout.js';
-import type { Area, DistanceText, Layout, LayoutInput, Point, Size } from './layout.js';
+import { durationText } from '../../words/duration.ts';
+import { shapeSizesOf } from './even-layout.ts';
+import type { Area, DistanceText, Layout, LayoutInput, Point, Size } from './layout.ts';
 
 /** The hosts of one zone, or a single host outside all zones. */
 interface Site {

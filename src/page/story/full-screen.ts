@@ -3,9 +3,9 @@
  * story is shown (`place` is the current route). In an HTML report, where `content` is defined, a flag does.
  */
 import { computed, ref, watch } from 'vue';
-import { asksForStory, hashOf, isPlayground, type Place, place, storyHashOf } from '../navigation/place.js';
-import { content } from '../report/content.js';
-import { showsReport } from '../report/opened.js';
+import { asksForStory, hashOf, isPlayground, type Place, place, storyHashOf } from '../navigation/place.ts';
+import { content } from '../report/content.ts';
+import { showsReport } from '../report/opened.ts';
 
 /** A report uses the URL fragment to select its runs, so its story is not part of the URL. */
 const showsStoryInReport = ref(false);

@@ -5,7 +5,7 @@
 <script setup lang="ts">
 import { toRef } from 'vue';
 import GuessLine from '../lessons/guess-line.vue';
-import { navigateNow, useWalk } from '../lessons/walk.js';
+import { navigateNow, useWalk } from '../lessons/walk.ts';
 import StoryChart from './story-chart.vue';
 import StoryFrame from './story-frame.vue';
 

@@ -1,10 +1,10 @@
 <!-- The placeholder of a *story* (a full-screen slide show) while its run is being simulated: the question and the scenario. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
-import type { PlayableScenario } from '../known-runs.js';
-import { session } from '../session.js';
-import { askedQuestion } from '../share/question.js';
+import { plainText, sentenceOf } from '../../explain/sentence/sentence.ts';
+import type { PlayableScenario } from '../known-runs.ts';
+import { session } from '../session.ts';
+import { askedQuestion } from '../share/question.ts';
 import StoryFrame from './story-frame.vue';
 
 const { scenario } = defineProps<{ scenario: PlayableScenario }>();

@@ -4,14 +4,14 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { violationSection } from '../../explain/report/violation-section.js';
-import { headingForUs, playTo } from '../player.js';
-import { openedCounterexample } from '../report/opened.js';
-import { session } from '../session.js';
-import { askedQuestion } from '../share/question.js';
-import { currentVerdict, runStory, ways } from '../shown-run.js';
-import { currentAnswer, useMoreRuns } from '../verdict/more-runs.js';
-import { slidesOf } from './slides.js';
+import { violationSection } from '../../explain/report/violation-section.ts';
+import { headingForUs, playTo } from '../player.ts';
+import { openedCounterexample } from '../report/opened.ts';
+import { session } from '../session.ts';
+import { askedQuestion } from '../share/question.ts';
+import { currentVerdict, runStory, ways } from '../shown-run.ts';
+import { currentAnswer, useMoreRuns } from '../verdict/more-runs.ts';
+import { slidesOf } from './slides.ts';
 import StoryFrame from './story-frame.vue';
 
 /** At most this much of the run is played before a slide. It is enough for a whole election timeout of etcd. */

@@ -2,9 +2,9 @@
  * Turns a run's *story*, the list of its major events with a sentence each, into the slides of a full-screen presentation.
  * Each slide shows the cluster at one point in time.
  */
-import type { NarratedEvent } from '../../explain/why/story.js';
-import { valueAt } from '../../run/recording/lookup.js';
-import { type Recording, ROLES } from '../../run/recording/recording.js';
+import type { NarratedEvent } from '../../explain/why/story.ts';
+import { valueAt } from '../../run/recording/lookup.ts';
+import { type Recording, ROLES } from '../../run/recording/recording.ts';
 
 /** A moment of a run with its sentence. */
 export interface Slide {

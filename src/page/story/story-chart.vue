@@ -2,11 +2,11 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import ChartPlot from '../charts/chart-plot.vue';
-import { requestChart } from '../charts/request-chart.js';
-import { lengthSec } from '../charts/time.js';
-import { useBox } from '../cluster/box.js';
-import { memberTextColor } from '../member-color.js';
-import { session } from '../session.js';
+import { requestChart } from '../charts/request-chart.ts';
+import { lengthSec } from '../charts/time.ts';
+import { useBox } from '../cluster/box.ts';
+import { memberTextColor } from '../member-color.ts';
+import { session } from '../session.ts';
 
 /** The chart is drawn at about this size, px, and then magnified. */
 const BASE_SIZE = { width: 560, height: 250 };

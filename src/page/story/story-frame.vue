@@ -7,12 +7,12 @@ import { onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
 import MemberMenu from '../cluster/member-menu.vue';
 import StagePicture from '../cluster/stage-picture.vue';
 import LessonText from '../lessons/lesson-text.vue';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { timeText } from '../shown-run.js';
-import type { StageLook } from '../stage/layout.js';
-import { speedText } from '../stage/pace.js';
-import { endStory, fillScreen, fillsScreen } from './full-screen.js';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { timeText } from '../shown-run.ts';
+import type { StageLook } from '../stage/layout.ts';
+import { speedText } from '../stage/pace.ts';
+import { endStory, fillScreen, fillsScreen } from './full-screen.ts';
 
 defineProps<{
   title: string;

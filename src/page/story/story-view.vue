@@ -1,8 +1,8 @@
 <!-- Chooses the full-screen slide show (*story*) for the current route: of a lesson, of a run, or a placeholder while it runs. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { place } from '../navigation/place.js';
-import { session } from '../session.js';
+import { place } from '../navigation/place.ts';
+import { session } from '../session.ts';
 import LessonStory from './lesson-story.vue';
 import PendingStory from './pending-story.vue';
 import RunStory from './run-story.vue';

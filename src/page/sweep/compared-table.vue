@@ -1,7 +1,7 @@
 <!-- A table of a sweep's comparison, with the same texts as the command prints. On a phone, each row becomes a block. -->
 <script setup lang="ts">
-import type { ComparisonTable } from '../../explain/sweep/comparison-table.js';
-import { unbroken } from '../../words/number.js';
+import type { ComparisonTable } from '../../explain/sweep/comparison-table.ts';
+import { unbroken } from '../../words/number.ts';
 
 const { table } = defineProps<{ table: ComparisonTable }>();
 

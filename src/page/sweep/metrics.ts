@@ -3,11 +3,11 @@
  * has begun. Example: `put_latency_p99` is offered as "Write latency, p99", among the key metrics.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { metricPhrase, metricTitle } from '../../explain/report/metric-words.js';
-import { BREAKDOWN_TITLES } from '../../explain/why/breakdown.js';
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { declarationOf, inReadingOrder, isHeadline } from '../../run/measuring/metrics.js';
+import { groupBy } from '../../engine/index.ts';
+import { metricPhrase, metricTitle } from '../../explain/report/metric-words.ts';
+import { BREAKDOWN_TITLES } from '../../explain/why/breakdown.ts';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { declarationOf, inReadingOrder, isHeadline } from '../../run/measuring/metrics.ts';
 
 export interface OfferedMetric {
   readonly name: string;

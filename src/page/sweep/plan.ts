@@ -6,25 +6,25 @@
  *   --vary delay=0ms..60ms,points=5 --vary balancer=round-robin,pick-leader --baseline balancer=round-robin --metrics total --replications 3
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { withHarmTotals } from '../../analysis/judging/harm.js';
-import { BALANCER_AXIS, type SweepBaseline } from '../../analysis/sweep/baseline.js';
-import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.js';
-import { summaries } from '../../analysis/sweep/summaries.js';
-import { knownChoices, readScenario } from '../../explain/read-scenario.js';
-import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
-import { axisColumns } from '../../report/axis-columns.js';
-import { sweepCsv } from '../../report/csv.js';
-import type { SweepAxis } from '../../scenario/config.js';
-import { fullPath } from '../../scenario/find-path.js';
-import type { ResolvedScenario, ScenarioError, Setting } from '../../scenario/index.js';
-import { requestedBy } from '../../scenario/on-request.js';
-import { valueAt } from '../../scenario/path.js';
-import { shellWord } from '../../words/shell.js';
-import type { PlayableScenario } from '../known-runs.js';
-import type { SweepForm } from './form.js';
-import { isMetricName } from './metrics.js';
-import { SweepSettings } from './settings.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { withHarmTotals } from '../../analysis/judging/harm.ts';
+import { BALANCER_AXIS, type SweepBaseline } from '../../analysis/sweep/baseline.ts';
+import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.ts';
+import { summaries } from '../../analysis/sweep/summaries.ts';
+import { knownChoices, readScenario } from '../../explain/read-scenario.ts';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
+import { axisColumns } from '../../report/axis-columns.ts';
+import { sweepCsv } from '../../report/csv.ts';
+import type { SweepAxis } from '../../scenario/config.ts';
+import { fullPath } from '../../scenario/find-path.ts';
+import type { ResolvedScenario, ScenarioError, Setting } from '../../scenario/index.ts';
+import { requestedBy } from '../../scenario/on-request.ts';
+import { valueAt } from '../../scenario/path.ts';
+import { shellWord } from '../../words/shell.ts';
+import type { PlayableScenario } from '../known-runs.ts';
+import type { SweepForm } from './form.ts';
+import { isMetricName } from './metrics.ts';
+import { SweepSettings } from './settings.ts';
 
 /** The limits of a sweep in the browser. Larger sweeps need the command line. */
 export const MAX_POINTS = 50;

@@ -2,13 +2,13 @@
 
 import { LRUCache } from 'lru-cache';
 import { ref, shallowRef } from 'vue';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { readableAssertions } from '../../analysis/judging/cell-assertions.js';
-import { withoutAssertedRefusals } from '../../analysis/judging/judgement.js';
-import type { PlannedRun } from '../../analysis/sweep/planned-runs.js';
-import { settingsOfCell } from '../../scenario/sweep/cell-settings.js';
-import { SimulationThread } from '../simulation-thread.js';
-import { errorText, type SweepPlan } from './plan.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { readableAssertions } from '../../analysis/judging/cell-assertions.ts';
+import { withoutAssertedRefusals } from '../../analysis/judging/judgement.ts';
+import type { PlannedRun } from '../../analysis/sweep/planned-runs.ts';
+import { settingsOfCell } from '../../scenario/sweep/cell-settings.ts';
+import { SimulationThread } from '../simulation-thread.ts';
+import { errorText, type SweepPlan } from './plan.ts';
 
 /** One core is left to the page, and each thread has a heap of its own. */
 const threads = Array.from(

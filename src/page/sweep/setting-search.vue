@@ -1,8 +1,8 @@
 <!-- Finds any setting that a sweep can vary, by words of its name, path or help text. The sweep's form shows it on request. -->
 <script setup lang="ts">
 import { computed, onMounted, ref, useTemplateRef } from 'vue';
-import type { OfferedSetting } from './settings.js';
-import { sweepSettings } from './shown-sweep.js';
+import type { OfferedSetting } from './settings.ts';
+import { sweepSettings } from './shown-sweep.ts';
 
 const emit = defineEmits<{ choose: [setting: OfferedSetting]; close: [] }>();
 

@@ -8,17 +8,17 @@
  * scenario has that distribution, since it would lack its `max`.
  */
 
-import { DELAY_AXIS } from '../../analysis/sweep/baseline.js';
-import type { OptionDeclaration, OptionType } from '../../engine/index.js';
-import { knownChoices } from '../../explain/read-scenario.js';
-import { checkData } from '../../scenario/checks.js';
-import { allOptions, type PlacedOption } from '../../scenario/option-at.js';
-import { formatPath, valueAt, withoutValueAt } from '../../scenario/path.js';
-import { applySetting } from '../../scenario/settings.js';
-import { QuantityWriter, readQuantities } from '../../scenario/sweep/quantity.js';
-import { capital } from '../../words/list.js';
-import { search } from '../../words/search.js';
-import { BLANK_FORM, type SweepForm } from './form.js';
+import { DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
+import type { OptionDeclaration, OptionType } from '../../engine/index.ts';
+import { knownChoices } from '../../explain/read-scenario.ts';
+import { checkData } from '../../scenario/checks.ts';
+import { allOptions, type PlacedOption } from '../../scenario/option-at.ts';
+import { formatPath, valueAt, withoutValueAt } from '../../scenario/path.ts';
+import { applySetting } from '../../scenario/settings.ts';
+import { QuantityWriter, readQuantities } from '../../scenario/sweep/quantity.ts';
+import { capital } from '../../words/list.ts';
+import { search } from '../../words/search.ts';
+import { BLANK_FORM, type SweepForm } from './form.ts';
 
 export type SweepRange = Pick<SweepForm, 'from' | 'to' | 'points'>;
 

@@ -4,13 +4,13 @@
  */
 
 import { computed, ref, shallowRef, watch } from 'vue';
-import { focusOf } from '../../explain/sweep/sweep-focus.js';
-import { RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
-import { session } from '../session.js';
-import { currentVerdict, plainVerdict } from '../shown-run.js';
-import { BLANK_FORM, type SweepForm } from './form.js';
-import { planOf } from './plan.js';
-import { type OfferedSetting, SweepSettings } from './settings.js';
+import { focusOf } from '../../explain/sweep/sweep-focus.ts';
+import { RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.ts';
+import { session } from '../session.ts';
+import { currentVerdict, plainVerdict } from '../shown-run.ts';
+import { BLANK_FORM, type SweepForm } from './form.ts';
+import { planOf } from './plan.ts';
+import { type OfferedSetting, SweepSettings } from './settings.ts';
 
 export const isSweeping = ref(false);
 

@@ -1,22 +1,22 @@
 <!-- The playground's sweep: the form and the equivalent command on one side, the chart and the answer on the other, and the tables below. -->
 <script setup lang="ts">
 import { computed, nextTick, onMounted, onUnmounted, ref, useTemplateRef, watch } from 'vue';
-import { comparisonTable } from '../../explain/sweep/comparison-table.js';
-import { sweepAnswer } from '../../explain/sweep/sweep-answer.js';
-import { comparisonsOf } from '../../explain/sweep/sweep-comparison.js';
-import { sweepFigure, sweepRatioFigure } from '../../explain/sweep/sweep-report.js';
-import { needsMoreRuns, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
-import { figureSvg } from '../../report/figures/figure.js';
-import { unbroken } from '../../words/number.js';
+import { comparisonTable } from '../../explain/sweep/comparison-table.ts';
+import { sweepAnswer } from '../../explain/sweep/sweep-answer.ts';
+import { comparisonsOf } from '../../explain/sweep/sweep-comparison.ts';
+import { sweepFigure, sweepRatioFigure } from '../../explain/sweep/sweep-report.ts';
+import { needsMoreRuns, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.ts';
+import { figureSvg } from '../../report/figures/figure.ts';
+import { unbroken } from '../../words/number.ts';
 import YamlError from '../editor/yaml-error.vue';
-import { session } from '../session.js';
+import { session } from '../session.ts';
 import CommandLine from '../share/command-line.vue';
 import CopyButton from '../share/copy-button.vue';
-import { fileNameOf, saveFile } from '../share/save.js';
+import { fileNameOf, saveFile } from '../share/save.ts';
 import ComparedTable from './compared-table.vue';
-import { csvOf, MAX_REPLICATIONS, toSweptScenario } from './plan.js';
-import { type RunningSweep, runningSweepOf } from './running-sweep.js';
-import { changeForm, form, formProblem, MAX_UNASKED_RUNS, plan, startsByItself, toggleSweep } from './shown-sweep.js';
+import { csvOf, MAX_REPLICATIONS, toSweptScenario } from './plan.ts';
+import { type RunningSweep, runningSweepOf } from './running-sweep.ts';
+import { changeForm, form, formProblem, MAX_UNASKED_RUNS, plan, startsByItself, toggleSweep } from './shown-sweep.ts';
 import SweepFields from './sweep-form.vue';
 
 const name = computed(() => fileNameOf(session.valid.value!.settings.name));

@@ -1,14 +1,14 @@
 <!-- The fields of the sweep's card. They edit the form in shown-sweep.ts. -->
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue';
-import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
-import { knownChoices } from '../../explain/read-scenario.js';
-import { MAX_FIELD, type SweepForm } from './form.js';
-import { offeredMetrics } from './metrics.js';
-import { isOfBalancer, MAX_POINTS, MAX_REPLICATIONS } from './plan.js';
+import { BALANCER_AXIS } from '../../analysis/sweep/baseline.ts';
+import { knownChoices } from '../../explain/read-scenario.ts';
+import { MAX_FIELD, type SweepForm } from './form.ts';
+import { offeredMetrics } from './metrics.ts';
+import { isOfBalancer, MAX_POINTS, MAX_REPLICATIONS } from './plan.ts';
 import SettingSearch from './setting-search.vue';
-import type { OfferedSetting } from './settings.js';
-import { askedMetric, changeForm, chooseSetting, form, plan, sweepSettings } from './shown-sweep.js';
+import type { OfferedSetting } from './settings.ts';
+import { askedMetric, changeForm, chooseSetting, form, plan, sweepSettings } from './shown-sweep.ts';
 
 const { metricNames } = defineProps<{ metricNames: ReadonlySet<string> }>();
 

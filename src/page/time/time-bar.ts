@@ -4,11 +4,11 @@
  * that is visible after zooming and panning.
  */
 import { sum } from 'd3-array';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { momentMark } from '../../explain/words/moment-text.js';
-import { faults } from '../../model/faults/index.js';
-import { countedIn } from '../../run/recording/counted.js';
-import type { Moment, Recording } from '../../run/recording/recording.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { momentMark } from '../../explain/words/moment-text.ts';
+import { faults } from '../../model/faults/index.ts';
+import { countedIn } from '../../run/recording/counted.ts';
+import type { Moment, Recording } from '../../run/recording/recording.ts';
 
 /** An event that the time bar names. */
 export interface TimeMark {

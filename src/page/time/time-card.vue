@@ -5,10 +5,10 @@
 -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import { counted } from '../../words/number.js';
-import { memberColor, memberTextColor } from '../member-color.js';
-import { headingForUs, player } from '../player.js';
-import { session } from '../session.js';
+import { counted } from '../../words/number.ts';
+import { memberColor, memberTextColor } from '../member-color.ts';
+import { headingForUs, player } from '../player.ts';
+import { session } from '../session.ts';
 import {
   failedCallsOf,
   failuresOf,
@@ -20,7 +20,7 @@ import {
   placeMarks,
   type TimeView,
   zoomView,
-} from './time-bar.js';
+} from './time-bar.ts';
 import TimeCursor from './time-cursor.vue';
 
 const props = defineProps<{

@@ -1,10 +1,10 @@
 <!-- The handle on the player's timeline. It is a component of its own, so that playback does not re-render the whole timeline. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { durationText } from '../../words/duration.js';
-import { player } from '../player.js';
-import { timeText } from '../shown-run.js';
-import type { Phase, TimeMark } from './time-bar.js';
+import { durationText } from '../../words/duration.ts';
+import { player } from '../player.ts';
+import { timeText } from '../shown-run.ts';
+import type { Phase, TimeMark } from './time-bar.ts';
 
 const props = defineProps<{
   /** Maps a time to its position in pixels. */

@@ -10,11 +10,11 @@ import {
   type Findings,
   LARGE_BUDGET,
   NO_BUDGET,
-} from '../../analysis/judging/experiments/findings.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { keyOf } from '../known-runs.js';
-import { type PlayedRun, session } from '../session.js';
-import { SimulationThread } from '../simulation-thread.js';
+} from '../../analysis/judging/experiments/findings.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { keyOf } from '../known-runs.ts';
+import { type PlayedRun, session } from '../session.ts';
+import { SimulationThread } from '../simulation-thread.ts';
 
 /** The delay before experiments start, so that none run while the user drags a number. */
 const DEBOUNCE_MS = 300;

@@ -3,21 +3,21 @@
  * the metric that they are about. The playground's example questions, which are recognised by the scenario's name, get a
  * direct answer instead, such as "m2 takes over after 1.3 s." A comparison with a *pinned* run gets the difference.
  */
-import { metricTitle } from '../../explain/report/metric-words.js';
-import { differingWords, distanceChange } from '../../explain/sentence/comparison.js';
-import { isNotable, resultText } from '../../explain/sweep/comparison-words.js';
-import type { Verdict, VerdictMetric } from '../../explain/verdict/answer.js';
-import { differenceText, differenceVerdict } from '../../explain/verdict/difference.js';
-import { metricText } from '../../explain/verdict/key-metrics.js';
-import { intervalText, meanTexts, needsMoreRuns, type PairedResult } from '../../explain/verdict/paired-result.js';
-import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { wordsOfFault } from '../../explain/words/fault-words.js';
-import { disablesMember } from '../../model/faults/index.js';
-import { withDrawnTimes } from '../../scenario/fault-times.js';
-import { clockText, durationText } from '../../words/duration.js';
-import { capital, sentences } from '../../words/list.js';
-import { ASKED_DELAY_US } from '../lessons/questions.js';
-import { electionsOf } from '../stage/elections.js';
+import { metricTitle } from '../../explain/report/metric-words.ts';
+import { differingWords, distanceChange } from '../../explain/sentence/comparison.ts';
+import { isNotable, resultText } from '../../explain/sweep/comparison-words.ts';
+import type { Verdict, VerdictMetric } from '../../explain/verdict/answer.ts';
+import { differenceText, differenceVerdict } from '../../explain/verdict/difference.ts';
+import { metricText } from '../../explain/verdict/key-metrics.ts';
+import { intervalText, meanTexts, needsMoreRuns, type PairedResult } from '../../explain/verdict/paired-result.ts';
+import type { JudgedRun } from '../../explain/verdict/verdict.ts';
+import { wordsOfFault } from '../../explain/words/fault-words.ts';
+import { disablesMember } from '../../model/faults/index.ts';
+import { withDrawnTimes } from '../../scenario/fault-times.ts';
+import { clockText, durationText } from '../../words/duration.ts';
+import { capital, sentences } from '../../words/list.ts';
+import { ASKED_DELAY_US } from '../lessons/questions.ts';
+import { electionsOf } from '../stage/elections.ts';
 
 /** The verdict that the page shows. */
 export interface Headline extends Verdict {

@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { metricText } from '../../explain/verdict/key-metrics.js';
-import { slowestRequest } from '../../run/recording/counted.js';
-import { durationText } from '../../words/duration.js';
-import { session } from '../session.js';
-import { keyMetrics, openRequest } from '../shown-run.js';
+import { metricText } from '../../explain/verdict/key-metrics.ts';
+import { slowestRequest } from '../../run/recording/counted.ts';
+import { durationText } from '../../words/duration.ts';
+import { session } from '../session.ts';
+import { keyMetrics, openRequest } from '../shown-run.ts';
 
 const metrics = computed(() => {
   const before = session.compared.value?.result;

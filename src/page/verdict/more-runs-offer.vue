@@ -1,6 +1,6 @@
 <!-- Follows an undecided comparison: a button that runs more pairs of runs, a note while they are running, or why none can run. -->
 <script setup lang="ts">
-import { noOfferReason, offer } from './more-runs.js';
+import { noOfferReason, offer } from './more-runs.ts';
 </script>
 
 <template>

@@ -7,25 +7,25 @@
  */
 
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
-import { isCutShort } from '../../analysis/judging/cut-short.js';
-import { applyEdits } from '../../explain/sentence/edit.js';
+import { isCutShort } from '../../analysis/judging/cut-short.ts';
+import { applyEdits } from '../../explain/sentence/edit.ts';
 import {
   type Alternative,
   type AlternativeComparison,
   alternativesOf,
   mostInformative,
-} from '../../explain/verdict/alternatives.js';
-import { CUT_SHORT } from '../../explain/verdict/difference.js';
-import { needsMoreRuns, pairedResultOf, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.js';
-import { rangeText } from '../../explain/verdict/range.js';
-import type { VerdictMetric } from '../../explain/verdict/verdict.js';
-import { exactValue } from '../../run/measuring/bounds.js';
-import type { MetricValue, RunResult } from '../../run/result.js';
-import type { PlayableScenario } from '../known-runs.js';
-import { type PlayedRun, session, validScenario } from '../session.js';
-import { currentVerdict, plainVerdict } from '../shown-run.js';
-import { runCache, SimulationThread } from '../simulation-thread.js';
-import { type MeanAnswer, meanAnswerOf } from './headline.js';
+} from '../../explain/verdict/alternatives.ts';
+import { CUT_SHORT } from '../../explain/verdict/difference.ts';
+import { needsMoreRuns, pairedResultOf, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.ts';
+import { rangeText } from '../../explain/verdict/range.ts';
+import type { VerdictMetric } from '../../explain/verdict/verdict.ts';
+import { exactValue } from '../../run/measuring/bounds.ts';
+import type { MetricValue, RunResult } from '../../run/result.ts';
+import type { PlayableScenario } from '../known-runs.ts';
+import { type PlayedRun, session, validScenario } from '../session.ts';
+import { currentVerdict, plainVerdict } from '../shown-run.ts';
+import { runCache, SimulationThread } from '../simulation-thread.ts';
+import { type MeanAnswer, meanAnswerOf } from './headline.ts';
 
 /** Number of runs behind the range, including the one on the page. */
 const RUNS = 20;

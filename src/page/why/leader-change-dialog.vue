@@ -1,9 +1,9 @@
 <!-- Explains the election that the user selected (`openedElection`, its time) with the chain of events that led to it. -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { leaderChange } from '../../explain/why/leader-change.js';
-import { session } from '../session.js';
-import { openedElection, runStory, timeText } from '../shown-run.js';
+import { leaderChange } from '../../explain/why/leader-change.ts';
+import { session } from '../session.ts';
+import { openedElection, runStory, timeText } from '../shown-run.ts';
 import WhyDialog from './why-dialog.vue';
 
 const startUs = computed(() => session.run.value!.recording.startUs);

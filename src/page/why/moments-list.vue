@@ -4,11 +4,11 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { lastIndexUntil } from '../../run/recording/lookup.js';
-import { unbroken } from '../../words/number.js';
-import { player } from '../player.js';
-import { session } from '../session.js';
-import { openElection, runStory, timeText } from '../shown-run.js';
+import { lastIndexUntil } from '../../run/recording/lookup.ts';
+import { unbroken } from '../../words/number.ts';
+import { player } from '../player.ts';
+import { session } from '../session.ts';
+import { openElection, runStory, timeText } from '../shown-run.ts';
 
 /** The list has two events before the current one, the current one, and the next. */
 const BEFORE = 2;

@@ -5,15 +5,15 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { requestStory, type WaitRow } from '../../explain/why/request-story.js';
-import { durationText } from '../../words/duration.js';
-import { followMessages } from '../cluster/view.js';
-import { memberColor } from '../member-color.js';
-import { isPlayground, place } from '../navigation/place.js';
-import { session } from '../session.js';
-import { openedRequest } from '../shown-run.js';
-import { showsStory } from '../story/full-screen.js';
-import { usualRun } from './usual-run.js';
+import { requestStory, type WaitRow } from '../../explain/why/request-story.ts';
+import { durationText } from '../../words/duration.ts';
+import { followMessages } from '../cluster/view.ts';
+import { memberColor } from '../member-color.ts';
+import { isPlayground, place } from '../navigation/place.ts';
+import { session } from '../session.ts';
+import { openedRequest } from '../shown-run.ts';
+import { showsStory } from '../story/full-screen.ts';
+import { usualRun } from './usual-run.ts';
 import WhyDialog from './why-dialog.vue';
 
 const isOfCurrentRun = computed(() => openedRequest.value?.recording === session.run.value?.recording);

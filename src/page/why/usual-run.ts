@@ -1,11 +1,11 @@
 /* Provides the run that shows what is normal for a request: the same scenario and replication, without faults. */
 
 import { shallowRef, watch } from 'vue';
-import { applyEdits } from '../../explain/sentence/edit.js';
-import { routesOf, type UsualRun } from '../../explain/why/routes.js';
-import { type PlayedRun, session, validScenario } from '../session.js';
-import { openedRequest } from '../shown-run.js';
-import { SimulationThread } from '../simulation-thread.js';
+import { applyEdits } from '../../explain/sentence/edit.ts';
+import { routesOf, type UsualRun } from '../../explain/why/routes.ts';
+import { type PlayedRun, session, validScenario } from '../session.ts';
+import { openedRequest } from '../shown-run.ts';
+import { SimulationThread } from '../simulation-thread.ts';
 
 const thread = new SimulationThread();
 

@@ -4,9 +4,9 @@
 -->
 <script setup lang="ts">
 import { onMounted, useId, useTemplateRef } from 'vue';
-import { unbroken } from '../../words/number.js';
-import { showCluster } from '../cluster/view.js';
-import { player } from '../player.js';
+import { unbroken } from '../../words/number.ts';
+import { showCluster } from '../cluster/view.ts';
+import { player } from '../player.ts';
 
 const { atUs } = defineProps<{ title: string; reason: string; atUs: number | undefined }>();
 const emit = defineEmits<{ close: [] }>();

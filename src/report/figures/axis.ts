@@ -9,10 +9,10 @@
 
 import { extent, max, pairs, range } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
-import { log } from '../../engine/index.js';
-import { textWidth, wrapText } from './figure-frame.js';
-import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
-import { clampTo, type Ends, furthestShown } from './whisker.js';
+import { log } from '../../engine/index.ts';
+import { textWidth, wrapText } from './figure-frame.ts';
+import { LINE_HEIGHT, type Sheet } from './plot-frame.ts';
+import { clampTo, type Ends, furthestShown } from './whisker.ts';
 
 export interface Axis {
   /** The values at the left and the right end, or at the bottom and the top. */

@@ -5,11 +5,11 @@
  */
 
 import { max, sum } from 'd3-array';
-import { rowAxis, spanAxis } from './axis.js';
-import type { Chart, Plot } from './chart.js';
-import { px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { boxKey, rectangleAt } from './marks.js';
-import type { Sheet } from './plot-frame.js';
+import { rowAxis, spanAxis } from './axis.ts';
+import type { Chart, Plot } from './chart.ts';
+import { px, SOFT, textAt, textWidth } from './figure-frame.ts';
+import { boxKey, rectangleAt } from './marks.ts';
+import type { Sheet } from './plot-frame.ts';
 
 /** Shares over time: one horizontal band, a 100 % stacked chart, for each thing that is compared. */
 export interface BandFigureSpec {

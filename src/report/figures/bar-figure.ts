@@ -11,9 +11,9 @@
  */
 
 import { max } from 'd3-array';
-import type { BarFigureSpec } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { boundText, decimalsFor, significantDigitsText } from '../numbers.js';
+import type { BarFigureSpec } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { boundText, decimalsFor, significantDigitsText } from '../numbers.ts';
 import {
   type Axis,
   columnAxis,
@@ -24,9 +24,9 @@ import {
   sharesScale,
   TICK_FONT,
   valueAxis,
-} from './axis.js';
-import type { Chart, LegendKey, Panel, Plot } from './chart.js';
-import { INK, SOFT, textAt, textWidth } from './figure-frame.js';
+} from './axis.ts';
+import type { Chart, LegendKey, Panel, Plot } from './chart.ts';
+import { INK, SOFT, textAt, textWidth } from './figure-frame.ts';
 import {
   type Box,
   barAt,
@@ -39,10 +39,10 @@ import {
   rectangleAt,
   runDotAt,
   type SeriesLook,
-} from './marks.js';
-import type { Sheet } from './plot-frame.js';
-import { looksByName } from './series-names.js';
-import { whisker } from './whisker.js';
+} from './marks.ts';
+import type { Sheet } from './plot-frame.ts';
+import { looksByName } from './series-names.ts';
+import { whisker } from './whisker.ts';
 
 export interface CategoryFigureSpec {
   readonly title: string;

@@ -6,12 +6,12 @@
  */
 
 import { extent, max, sum } from 'd3-array';
-import { type Histogram, pooled } from '../../run/measuring/latency-counts.js';
-import type { FigureSeries } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { numberText } from '../numbers.js';
-import { suitsLogScale } from './axis.js';
-import type { PanelFigureSpec } from './line-figure.js';
+import { type Histogram, pooled } from '../../run/measuring/latency-counts.ts';
+import type { FigureSeries } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { numberText } from '../numbers.ts';
+import { suitsLogScale } from './axis.ts';
+import type { PanelFigureSpec } from './line-figure.ts';
 
 export interface CdfPanel {
   readonly title: string;

@@ -17,9 +17,9 @@
  */
 
 import { max, range, sum } from 'd3-array';
-import { type Axis, MAX_NAME_SHARE, type Scale, scaleOf, TICK_FONT, type Tick } from './axis.js';
-import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
-import { type Drawn, documentOf, drawHeading, type FigureWords, LINE_HEIGHT, type Sheet } from './plot-frame.js';
+import { type Axis, MAX_NAME_SHARE, type Scale, scaleOf, TICK_FONT, type Tick } from './axis.ts';
+import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.ts';
+import { type Drawn, documentOf, drawHeading, type FigureWords, LINE_HEIGHT, type Sheet } from './plot-frame.ts';
 
 export interface Chart extends FigureWords {
   readonly keys: readonly LegendKey[];

@@ -6,11 +6,11 @@
  * more than twelve steps, neighbours share a label instead, which counts those that it cannot name.
  */
 
-import { groupBy } from '../../engine/index.js';
-import type { ShadedFault } from '../../run/measuring/outcomes.js';
-import type { LegendKey, Plot } from './chart.js';
-import { lineAt, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
-import { type Box, rectangleAt } from './marks.js';
+import { groupBy } from '../../engine/index.ts';
+import type { ShadedFault } from '../../run/measuring/outcomes.ts';
+import type { LegendKey, Plot } from './chart.ts';
+import { lineAt, px, TROUBLE, textAt, textWidth } from './figure-frame.ts';
+import { type Box, rectangleAt } from './marks.ts';
 
 const FONT = { size: 12, color: TROUBLE };
 const NUMBER_FONT = { ...FONT, bold: true, anchor: 'middle' };

@@ -2,9 +2,9 @@
  * The SVG primitives of all figures: text, lines, and a document with a light and a dark theme. SVG is built as text, without a
  * DOM.
  */
-import { unbreakablePieces } from '../../words/lines.js';
-import { cleanText } from '../clean-text.js';
-import { COLORS } from './colors.js';
+import { unbreakablePieces } from '../../words/lines.ts';
+import { cleanText } from '../clean-text.ts';
+import { COLORS } from './colors.ts';
 
 const FONT = 'Inter, "Segoe UI", Helvetica, Arial, "DejaVu Sans", sans-serif';
 const FONT_SIZE = 13;

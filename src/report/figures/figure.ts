@@ -5,17 +5,17 @@
  */
 
 import { max } from 'd3-array';
-import type { BarFigureSpec, FigureSpec } from '../../run/result.js';
-import type { Axis } from './axis.js';
-import { type BandFigureSpec, bandChart } from './band-figure.js';
-import { barChart, type CategoryFigureSpec, fromBarSpec } from './bar-figure.js';
-import { type Chart, drawChart, type Panel } from './chart.js';
-import { type HeatMapSpec, heatMapChart } from './heat-map.js';
-import { lineChart, type PanelFigureSpec } from './line-figure.js';
-import { pageSheet, paperSheet, type Sheet } from './plot-frame.js';
-import { fromRankSpec, type RankFigureSpec } from './rank-figure.js';
-import { type RunFigureSpec, runChart } from './run-figure.js';
-import { type StackFigureSpec, stackChart } from './stack-figure.js';
+import type { BarFigureSpec, FigureSpec } from '../../run/result.ts';
+import type { Axis } from './axis.ts';
+import { type BandFigureSpec, bandChart } from './band-figure.ts';
+import { barChart, type CategoryFigureSpec, fromBarSpec } from './bar-figure.ts';
+import { type Chart, drawChart, type Panel } from './chart.ts';
+import { type HeatMapSpec, heatMapChart } from './heat-map.ts';
+import { lineChart, type PanelFigureSpec } from './line-figure.ts';
+import { pageSheet, paperSheet, type Sheet } from './plot-frame.ts';
+import { fromRankSpec, type RankFigureSpec } from './rank-figure.ts';
+import { type RunFigureSpec, runChart } from './run-figure.ts';
+import { type StackFigureSpec, stackChart } from './stack-figure.ts';
 
 /** What can also be drawn for a paper. */
 export type PaperFigure =

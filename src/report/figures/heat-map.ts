@@ -1,15 +1,15 @@
 /* Heat maps of a metric over two settings, with one tile per combination. All maps of a figure share one colour scale. */
 
 import { extent, range } from 'd3-array';
-import type { Estimate } from '../../analysis/statistics/estimate.js';
-import { log } from '../../engine/index.js';
-import { decimalsFor, starOf } from '../numbers.js';
-import { type Scale, scaleOf, TICK_FONT, tileAxis } from './axis.js';
-import type { Chart, LegendKey, Plot } from './chart.js';
-import { COLORS } from './colors.js';
-import { CARD, INK, textAt, textWidth } from './figure-frame.js';
-import { type Box, rectangleAt } from './marks.js';
-import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
+import type { Estimate } from '../../analysis/statistics/estimate.ts';
+import { log } from '../../engine/index.ts';
+import { decimalsFor, starOf } from '../numbers.ts';
+import { type Scale, scaleOf, TICK_FONT, tileAxis } from './axis.ts';
+import type { Chart, LegendKey, Plot } from './chart.ts';
+import { COLORS } from './colors.ts';
+import { CARD, INK, textAt, textWidth } from './figure-frame.ts';
+import { type Box, rectangleAt } from './marks.ts';
+import { LINE_HEIGHT, type Sheet } from './plot-frame.ts';
 
 export interface HeatMapSpec {
   readonly title: string;

@@ -11,16 +11,16 @@
 
 import { cross, max, sum } from 'd3-array';
 import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
-import { groupBy } from '../../engine/index.js';
-import type { Leaders } from '../../run/measuring/leaderships.js';
-import type { ShadedFault } from '../../run/measuring/outcomes.js';
-import type { FigureSeries, FigureSpec } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import { boundText, significantDigitsText } from '../numbers.js';
-import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.js';
-import type { Chart, LegendKey, Panel, Plot } from './chart.js';
-import { type FaultNaming, faultNaming, faultShades } from './fault-marks.js';
-import { px, SOFT, textAt, textWidth } from './figure-frame.js';
+import { groupBy } from '../../engine/index.ts';
+import type { Leaders } from '../../run/measuring/leaderships.ts';
+import type { ShadedFault } from '../../run/measuring/outcomes.ts';
+import type { FigureSeries, FigureSpec } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import { boundText, significantDigitsText } from '../numbers.ts';
+import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.ts';
+import type { Chart, LegendKey, Panel, Plot } from './chart.ts';
+import { type FaultNaming, faultNaming, faultShades } from './fault-marks.ts';
+import { px, SOFT, textAt, textWidth } from './figure-frame.ts';
 import {
   boundArrowAt,
   jitterOf,
@@ -33,10 +33,10 @@ import {
   runDotAt,
   type SeriesLook,
   strokeAt,
-} from './marks.js';
-import type { Sheet } from './plot-frame.js';
-import { counterpart, looksByName, sourceOf } from './series-names.js';
-import { cutEnds, whisker } from './whisker.js';
+} from './marks.ts';
+import type { Sheet } from './plot-frame.ts';
+import { counterpart, looksByName, sourceOf } from './series-names.ts';
+import { cutEnds, whisker } from './whisker.ts';
 
 /** Small multiples: more lines than one plot can hold, in panels with the same axes. */
 export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {

@@ -5,10 +5,10 @@
  * A *look* tells one series from the others: by its colour, and for a print in grey by its marker, dashes or hatching.
  */
 
-import type { Leaders } from '../../run/measuring/leaderships.js';
-import type { LegendKey, Plot } from './chart.js';
-import { CARD, INK, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
-import { hatchOf, type Sheet } from './plot-frame.js';
+import type { Leaders } from '../../run/measuring/leaderships.ts';
+import type { LegendKey, Plot } from './chart.ts';
+import { CARD, INK, px, TROUBLE, textAt, textWidth } from './figure-frame.ts';
+import { hatchOf, type Sheet } from './plot-frame.ts';
 
 export interface SeriesLook {
   readonly color: string;

@@ -5,7 +5,7 @@
  * and no dark theme, since the caption is the author's and the page is white.
  */
 
-import { CARD, escapeXml, INK, px, SOFT, svgDocument, textAt, textWidth, wrapText } from './figure-frame.js';
+import { CARD, escapeXml, INK, px, SOFT, svgDocument, textAt, textWidth, wrapText } from './figure-frame.ts';
 
 /** The width of a card on a page or a slide, px. */
 export const WIDTH = 760;

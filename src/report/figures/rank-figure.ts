@@ -1,7 +1,7 @@
 /* A short description of a horizontal bar chart with one series, and its conversion to the general form of bar-figure.ts. */
 
-import type { Estimated } from './axis.js';
-import type { BarPanel, CategoryFigureSpec } from './bar-figure.js';
+import type { Estimated } from './axis.ts';
+import type { BarPanel, CategoryFigureSpec } from './bar-figure.ts';
 
 export interface RankFigureSpec {
   readonly title: string;

@@ -9,19 +9,19 @@
 
 import { greatest, sum } from 'd3-array';
 import { line } from 'd3-shape';
-import { type Leadership, leadersOver } from '../../run/measuring/leaderships.js';
-import { isStreamLatency, type Outcomes, pointsOf } from '../../run/measuring/outcomes.js';
-import type { RunResult } from '../../run/result.js';
-import { countText } from '../../words/number.js';
-import { spanAxis, spansWideRange, valueAxis } from './axis.js';
-import type { Chart, LegendKey, Panel, Plot } from './chart.js';
-import { colorOfMember } from './colors.js';
-import { type FaultNaming, faultNaming, faultShades } from './fault-marks.js';
-import { INK, px, SOFT, TROUBLE } from './figure-frame.js';
-import type { PanelFigureSpec } from './line-figure.js';
-import { lineChart } from './line-figure.js';
-import { boxKey, LEADER_STRIP_PX, leaderStrip, rectangleAt, strokeAt } from './marks.js';
-import type { Sheet } from './plot-frame.js';
+import { type Leadership, leadersOver } from '../../run/measuring/leaderships.ts';
+import { isStreamLatency, type Outcomes, pointsOf } from '../../run/measuring/outcomes.ts';
+import type { RunResult } from '../../run/result.ts';
+import { countText } from '../../words/number.ts';
+import { spanAxis, spansWideRange, valueAxis } from './axis.ts';
+import type { Chart, LegendKey, Panel, Plot } from './chart.ts';
+import { colorOfMember } from './colors.ts';
+import { type FaultNaming, faultNaming, faultShades } from './fault-marks.ts';
+import { INK, px, SOFT, TROUBLE } from './figure-frame.ts';
+import type { PanelFigureSpec } from './line-figure.ts';
+import { lineChart } from './line-figure.ts';
+import { boxKey, LEADER_STRIP_PX, leaderStrip, rectangleAt, strokeAt } from './marks.ts';
+import type { Sheet } from './plot-frame.ts';
 
 /** What a figure of one run shows. */
 export interface RunFigureSpec {

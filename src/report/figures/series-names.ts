@@ -2,8 +2,8 @@
  * Assigns each series of a figure its *look*: a colour, and an index that selects its marker and dashes. A series that was
  * measured on a real cluster is matched by name with the simulated series that it validates, and shares its look.
  */
-import { COLORS } from './colors.js';
-import type { SeriesLook } from './marks.js';
+import { COLORS } from './colors.ts';
+import type { SeriesLook } from './marks.ts';
 
 interface Named {
   readonly name: string;

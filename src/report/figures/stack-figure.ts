@@ -6,14 +6,14 @@
  */
 
 import { max } from 'd3-array';
-import { type Axis, intervalOf, rowAxis, TICK_FONT, valueAxis } from './axis.js';
-import type { Bar } from './bar-figure.js';
-import type { Chart, Panel, Plot } from './chart.js';
-import { INK, textAt, textWidth } from './figure-frame.js';
-import { barAt, boxKey, jitterOf, RUN_KEY, runDotAt, type SeriesLook } from './marks.js';
-import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
-import { looksByName } from './series-names.js';
-import { whisker } from './whisker.js';
+import { type Axis, intervalOf, rowAxis, TICK_FONT, valueAxis } from './axis.ts';
+import type { Bar } from './bar-figure.ts';
+import type { Chart, Panel, Plot } from './chart.ts';
+import { INK, textAt, textWidth } from './figure-frame.ts';
+import { barAt, boxKey, jitterOf, RUN_KEY, runDotAt, type SeriesLook } from './marks.ts';
+import { LINE_HEIGHT, type Sheet } from './plot-frame.ts';
+import { looksByName } from './series-names.ts';
+import { whisker } from './whisker.ts';
 
 export interface StackFigureSpec {
   readonly title: string;

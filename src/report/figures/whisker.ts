@@ -5,7 +5,7 @@
  * the axis gets a cap. An end beyond it gets an arrowhead at the edge.
  */
 
-import { px } from './figure-frame.js';
+import { px } from './figure-frame.ts';
 
 /** The lowest and the highest value of an interval or of an axis. */
 export type Ends = readonly [low: number, high: number];

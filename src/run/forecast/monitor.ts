@@ -1,8 +1,8 @@
-import { type CounterScrape, type Features, ratesBetween } from '../../model/forecast/features.js';
-import { Scraper } from '../../model/forecast/scraper.js';
-import { type HostConfig, NETEM_OFF } from '../../model/network/types.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Cluster } from '../cluster.js';
+import { type CounterScrape, type Features, ratesBetween } from '../../model/forecast/features.ts';
+import { Scraper } from '../../model/forecast/scraper.ts';
+import { type HostConfig, NETEM_OFF } from '../../model/network/types.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import type { Cluster } from '../cluster.ts';
 
 /** The scrape timeout. Unlike in Prometheus, it may exceed the interval; otherwise an injected delay would make scrapes fail. */
 const TIMEOUT_US = 5_000_000;

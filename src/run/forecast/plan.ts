@@ -5,9 +5,9 @@
  * that an episode can have instead. Names that end in `S` are in seconds.
  */
 
-import { type Stream, Streams } from '../../engine/index.js';
-import type { LeaderCondition } from '../../model/forecast/features.js';
-import type { IntegerRange, Regime, TrainingEpisode, TrainingSetting } from './training-episode.js';
+import { type Stream, Streams } from '../../engine/index.ts';
+import type { LeaderCondition } from '../../model/forecast/features.ts';
+import type { IntegerRange, Regime, TrainingEpisode, TrainingSetting } from './training-episode.ts';
 
 export interface RecordingSession {
   readonly number: number;

@@ -6,22 +6,22 @@
  * are rates over the *window* that ends with that scrape. Names that end in `S` are in seconds.
  */
 
-import { invariant } from '../../engine/index.js';
-import type { Member } from '../../model/etcd/index.js';
-import { egressDelay } from '../../model/faults/egress-delay.js';
-import { moveLeader } from '../../model/faults/move-leader.js';
-import { packetLoss } from '../../model/faults/packet-loss.js';
-import { slowDisk } from '../../model/faults/slow-disk.js';
-import type { Features, LeaderCondition } from '../../model/forecast/features.js';
-import { Observations } from '../../model/observations.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { BackgroundTraffic } from '../background-traffic.js';
-import { Cluster } from '../cluster.js';
-import { OverloadTool } from '../overload-tool.js';
-import { settle } from '../settle.js';
-import { Monitor, monitorHost } from './monitor.js';
-import type { RecordingSession } from './plan.js';
-import type { TrainingEpisode, TrainingSetting } from './training-episode.js';
+import { invariant } from '../../engine/index.ts';
+import type { Member } from '../../model/etcd/index.ts';
+import { egressDelay } from '../../model/faults/egress-delay.ts';
+import { moveLeader } from '../../model/faults/move-leader.ts';
+import { packetLoss } from '../../model/faults/packet-loss.ts';
+import { slowDisk } from '../../model/faults/slow-disk.ts';
+import type { Features, LeaderCondition } from '../../model/forecast/features.ts';
+import { Observations } from '../../model/observations.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { BackgroundTraffic } from '../background-traffic.ts';
+import { Cluster } from '../cluster.ts';
+import { OverloadTool } from '../overload-tool.ts';
+import { settle } from '../settle.ts';
+import { Monitor, monitorHost } from './monitor.ts';
+import type { RecordingSession } from './plan.ts';
+import type { TrainingEpisode, TrainingSetting } from './training-episode.ts';
 
 /** One scrape of the leader in an episode. */
 export interface WindowRow {

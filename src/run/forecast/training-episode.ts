@@ -7,7 +7,7 @@
  * whose experiment etcdsim reproduces. Names that end in `S` are in seconds.
  */
 
-import type { LeaderCondition } from '../../model/forecast/features.js';
+import type { LeaderCondition } from '../../model/forecast/features.ts';
 
 /** A fault other than a delay or an overload of the leader; `none` for an episode with one of the four ordinary states. */
 export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'follower-overload' | 'moving-leader';

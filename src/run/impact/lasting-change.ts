@@ -7,7 +7,7 @@
  */
 
 import { sum } from 'd3-array';
-import { median } from '../statistics/statistics.js';
+import { median } from '../statistics/statistics.ts';
 
 /** Mean latencies at the end of a run: without its faults, and with them. */
 export interface LastingChange {

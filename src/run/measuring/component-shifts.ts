@@ -3,7 +3,7 @@
  * but only the process that holds the leader election lease is active. A *shift* is one process's time as the lease holder.
  */
 
-import type { ComponentEvent } from '../../model/workload/events.js';
+import type { ComponentEvent } from '../../model/workload/events.ts';
 
 /** The events of a run in chronological order, with all `ComponentEvent`s; others do not matter. */
 interface RunHistory {

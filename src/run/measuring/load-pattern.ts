@@ -4,10 +4,10 @@
  * recorded as a transient of length 0.
  */
 
-import type { CompactionSchedule } from '../../model/etcd/auto-compaction.js';
-import type { Observations } from '../../model/observations.js';
-import { builtInFault, builtInWorkload } from '../../scenario/built-ins.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
+import type { CompactionSchedule } from '../../model/etcd/auto-compaction.ts';
+import type { Observations } from '../../model/observations.ts';
+import { builtInFault, builtInWorkload } from '../../scenario/built-ins.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
 
 export interface Period {
   readonly fromUs: number;

@@ -1,5 +1,5 @@
-import { ETCD_ERRORS } from '../../model/api/index.js';
-import { MemberMetrics } from '../../model/etcd/metrics.js';
+import { ETCD_ERRORS } from '../../model/api/index.ts';
+import { MemberMetrics } from '../../model/etcd/metrics.ts';
 
 export interface MetricDescription {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { declarationOf, type LabelName, STATISTICS } from './metrics.js';
+import { declarationOf, type LabelName, STATISTICS } from './metrics.ts';
 
 /**
  * The parts of a metric's name. Only names are typed and stored, and `parseMetric` is the one place that takes them apart.

@@ -1,9 +1,9 @@
 /* The names of metrics as users type them, in `--metrics`, `--until` and assertions: other spellings, and hints for unknown names. */
 
-import { nearest } from '../../engine/index.js';
-import { eitherOf } from '../../words/list.js';
-import { search } from '../../words/search.js';
-import { declarationOf, namesOf, RUN_METRICS } from './metrics.js';
+import { nearest } from '../../engine/index.ts';
+import { eitherOf } from '../../words/list.ts';
+import { search } from '../../words/search.ts';
+import { declarationOf, namesOf, RUN_METRICS } from './metrics.ts';
 
 /** Resolves the alias `_p50`, so that `wait_p50` becomes `wait_median`. A metric that only a plug-in has keeps its name. */
 export function withMedian(name: string): string {

@@ -3,7 +3,7 @@
  * by default. A *secondary* metric is shown only on request, because the run's workload has more important ones.
  */
 
-import type { MetricMeaning, RunResult } from '../result.js';
+import type { MetricMeaning, RunResult } from '../result.ts';
 import METRICS from './metrics.json' with { type: 'json' };
 
 export type LabelName = 'subject' | 'error' | 'fault' | 'verb' | 'cause';

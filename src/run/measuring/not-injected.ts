@@ -10,15 +10,15 @@
  */
 
 import { max } from 'd3-array';
-import { groupBy } from '../../engine/index.js';
-import { CLIENT_ERRORS } from '../../model/api/index.js';
-import type { FaultOutcome } from '../../model/faults/attempt.js';
-import type { FaultConfig } from '../../model/faults/index.js';
-import { dueText } from '../../scenario/fault-times.js';
-import { clockText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import type { NotInjected, RunResult } from '../result.js';
-import { parseMetric } from './metric-key.js';
+import { groupBy } from '../../engine/index.ts';
+import { CLIENT_ERRORS } from '../../model/api/index.ts';
+import type { FaultOutcome } from '../../model/faults/attempt.ts';
+import type { FaultConfig } from '../../model/faults/index.ts';
+import { dueText } from '../../scenario/fault-times.ts';
+import { clockText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
+import type { NotInjected, RunResult } from '../result.ts';
+import { parseMetric } from './metric-key.ts';
 
 /** The `what` of a workload that never began. */
 export const THE_WORKLOAD = 'the workload';

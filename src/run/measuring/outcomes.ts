@@ -10,17 +10,17 @@
  */
 
 import { mean, quantile } from 'd3-array';
-import { groupBy } from '../../engine/index.js';
-import type { Request } from '../../model/api/index.js';
-import type { FaultEvent } from '../../model/faults/index.js';
-import type { RequestKind, RequestType } from '../../model/workload/index.js';
-import { faultSpans, isOverAtOnce } from '../recording/fault-spans.js';
-import type { Series } from '../result.js';
-import type { MeasuredRun, Meter } from './meters/meter.js';
-import { parseMetric } from './metric-key.js';
-import { declarationOf } from './metrics.js';
-import type { TrackedRequest, UnansweredRequest } from './request-tracker.js';
-import { injectionLabel } from './timeline.js';
+import { groupBy } from '../../engine/index.ts';
+import type { Request } from '../../model/api/index.ts';
+import type { FaultEvent } from '../../model/faults/index.ts';
+import type { RequestKind, RequestType } from '../../model/workload/index.ts';
+import { faultSpans, isOverAtOnce } from '../recording/fault-spans.ts';
+import type { Series } from '../result.ts';
+import type { MeasuredRun, Meter } from './meters/meter.ts';
+import { parseMetric } from './metric-key.ts';
+import { declarationOf } from './metrics.ts';
+import type { TrackedRequest, UnansweredRequest } from './request-tracker.ts';
+import { injectionLabel } from './timeline.ts';
 
 export interface Outcomes {
   readonly stepSec: number;

@@ -1,6 +1,6 @@
 import { mean, range } from 'd3-array';
-import type { Series } from '../result.js';
-import type { Leaders } from './leaderships.js';
+import type { Series } from '../result.ts';
+import type { Leaders } from './leaderships.ts';
 
 /** The requests per second that each member received over a run. Small enough to keep for every cell of a sweep. */
 export interface RequestRates {

@@ -1,9 +1,9 @@
-import type { FaultEvent, Injection } from '../../model/faults/index.js';
-import type { Observations } from '../../model/observations.js';
-import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import { isBrokenOff } from './not-injected.js';
-import { MIN_MEASURED_OUTAGE_US } from './write-outages.js';
+import type { FaultEvent, Injection } from '../../model/faults/index.ts';
+import type { Observations } from '../../model/observations.ts';
+import { durationText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
+import { isBrokenOff } from './not-injected.ts';
+import { MIN_MEASURED_OUTAGE_US } from './write-outages.ts';
 
 /** The events of a run in words, with times from the start of the workload. */
 export class Timeline {

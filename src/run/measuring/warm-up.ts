@@ -3,10 +3,10 @@
  * scenario gives its length, or `auto`. With `auto`, the length is estimated from the latencies of an extra *pilot* run.
  */
 
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { confidenceInterval, mean, studentT95 } from '../statistics/statistics.js';
-import { studentTTail } from '../statistics/student-t.js';
-import { RequestTracker } from './request-tracker.js';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { confidenceInterval, mean, studentT95 } from '../statistics/statistics.ts';
+import { studentTTail } from '../statistics/student-t.ts';
+import { RequestTracker } from './request-tracker.ts';
 
 export interface WarmUp {
   readonly us: number;

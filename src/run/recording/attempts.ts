@@ -3,15 +3,15 @@
  * The request's row in the recording holds the attempt that decided its outcome, and `otherAttempts` holds the rest.
  */
 
-import { lastIndexUntil } from './lookup.js';
+import { lastIndexUntil } from './lookup.ts';
 import {
   ATTEMPT_COLUMNS,
   type AttemptColumn,
   type Recording,
   type RequestColumn,
   type RequestTable,
-} from './recording.js';
-import { type Columns, GrowingColumns } from './table.js';
+} from './recording.ts';
+import { type Columns, GrowingColumns } from './table.ts';
 
 /** An attempt of a recorded request. `key` is unique within the recording. */
 export type Attempt = Readonly<Record<AttemptColumn, number>> & { readonly key: string; readonly isDeciding: boolean };

@@ -8,13 +8,13 @@
  */
 
 import { sum } from 'd3-array';
-import { partitionPoint } from '../../engine/index.js';
-import type { Request } from '../../model/api/index.js';
-import { disablesMember } from '../../model/faults/index.js';
-import type { CriticalPath } from '../../model/workload/critical-path.js';
-import { faultSpans } from './fault-spans.js';
-import type { Recording } from './recording.js';
-import { type Stage, type StageName, stagesOf } from './stages.js';
+import { partitionPoint } from '../../engine/index.ts';
+import type { Request } from '../../model/api/index.ts';
+import { disablesMember } from '../../model/faults/index.ts';
+import type { CriticalPath } from '../../model/workload/critical-path.ts';
+import { faultSpans } from './fault-spans.ts';
+import type { Recording } from './recording.ts';
+import { type Stage, type StageName, stagesOf } from './stages.ts';
 
 export type BreakdownPart = 'client' | 'forwarding' | 'replication' | 'disk' | 'cpu' | 'waiting' | 'control_plane';
 

@@ -3,7 +3,7 @@
  * prepare it before 0 s, and not the status polls of balancers.
  */
 
-import type { Recording } from './recording.js';
+import type { Recording } from './recording.ts';
 
 type Requests = Pick<Recording, 'requests' | 'startUs'>;
 

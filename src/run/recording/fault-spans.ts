@@ -1,6 +1,6 @@
-import { faults, type Injection } from '../../model/faults/index.js';
-import type { Observation } from '../../model/observations.js';
-import type { SummaryMoment } from '../summary/summary.js';
+import { faults, type Injection } from '../../model/faults/index.ts';
+import type { Observation } from '../../model/observations.ts';
+import type { SummaryMoment } from '../summary/summary.ts';
 
 /** One injection of a fault, and how long it lasted. */
 export interface FaultSpan extends Injection {

@@ -2,7 +2,7 @@
  * Looks up by time in the recording of a run, whose tables have one typed array per column, in chronological order.
  */
 
-import type { ChangeSeries } from './recording.js';
+import type { ChangeSeries } from './recording.ts';
 
 /** The index of the last of the ascending `times` that is not after `atUs`; -1 if all are. */
 export function lastIndexUntil(times: Float64Array, atUs: number): number {

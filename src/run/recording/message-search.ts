@@ -2,8 +2,8 @@
  * Searches the Raft messages in the recording of a run. They are stored as a table with one array per column, sorted by `sentUs`.
  */
 
-import { lastIndexUntil } from './lookup.js';
-import type { Recording } from './recording.js';
+import { lastIndexUntil } from './lookup.ts';
+import type { Recording } from './recording.ts';
 
 /** A Raft message of the recording. Members are given by their indexes in `Recording.members`. */
 export interface FoundMessage {

@@ -7,12 +7,12 @@
  * events, such as elections and faults, are kept whole as *moments*.
  */
 
-import type { Outcome, RequestEvent } from '../../model/api/index.js';
-import type { ServerStage } from '../../model/api/request.js';
-import type { DiskEvent, MessageEvent, RoleEvent, SafetyEvent } from '../../model/etcd/index.js';
-import type { Observations } from '../../model/observations.js';
-import { requestKindOf } from '../summary/summarizer.js';
-import { AttemptRecorder } from './attempts.js';
+import type { Outcome, RequestEvent } from '../../model/api/index.ts';
+import type { ServerStage } from '../../model/api/request.ts';
+import type { DiskEvent, MessageEvent, RoleEvent, SafetyEvent } from '../../model/etcd/index.ts';
+import type { Observations } from '../../model/observations.ts';
+import { requestKindOf } from '../summary/summarizer.ts';
+import { AttemptRecorder } from './attempts.ts';
 import {
   type AttemptColumn,
   type ChangeSeries,
@@ -27,8 +27,8 @@ import {
   type RequestColumn,
   ROLES,
   type Role,
-} from './recording.js';
-import { GrowingColumns, StringTable } from './table.js';
+} from './recording.ts';
+import { GrowingColumns, StringTable } from './table.ts';
 
 /**
  * Identifies the proposal behind a log entry: the id of the proposing member (its index + 1), and that member's sequence number.

@@ -1,10 +1,10 @@
-import type { ClientEvent } from '../../model/client/index.js';
-import type { RoleEvent } from '../../model/etcd/index.js';
-import type { FaultEvent } from '../../model/faults/index.js';
-import type { WorkloadEvent } from '../../model/workload/index.js';
-import type { LatencyCounts } from '../measuring/latency-counts.js';
-import type { Outcomes } from '../measuring/outcomes.js';
-import type { Columns } from './table.js';
+import type { ClientEvent } from '../../model/client/index.ts';
+import type { RoleEvent } from '../../model/etcd/index.ts';
+import type { FaultEvent } from '../../model/faults/index.ts';
+import type { WorkloadEvent } from '../../model/workload/index.ts';
+import type { LatencyCounts } from '../measuring/latency-counts.ts';
+import type { Outcomes } from '../measuring/outcomes.ts';
+import type { Columns } from './table.ts';
 
 /**
  * Everything about a run that the playground (the browser app) can show, as plain data that moves between threads without a copy.

@@ -7,9 +7,9 @@
  * true then.
  */
 
-import { lastIndexUntil, reachedUs, valueAt } from './lookup.js';
-import { type FoundMessage, MessageSearch } from './message-search.js';
-import { type ChangeSeries, type Recording, ROLES } from './recording.js';
+import { lastIndexUntil, reachedUs, valueAt } from './lookup.ts';
+import { type FoundMessage, MessageSearch } from './message-search.ts';
+import { type ChangeSeries, type Recording, ROLES } from './recording.ts';
 
 /** The parts of a request's life, in the order in which a write goes through them. */
 export type StageName =

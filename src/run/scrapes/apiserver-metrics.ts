@@ -1,9 +1,9 @@
-import type { Request } from '../../model/api/index.js';
-import type { Operation } from '../../model/client/index.js';
-import { type Histogram, MetricRegistry } from '../../model/metrics/index.js';
-import type { Observations } from '../../model/observations.js';
-import type { ApiCallEnd } from '../../model/workload/index.js';
-import { resourceAt } from './api-groups.js';
+import type { Request } from '../../model/api/index.ts';
+import type { Operation } from '../../model/client/index.ts';
+import { type Histogram, MetricRegistry } from '../../model/metrics/index.ts';
+import type { Observations } from '../../model/observations.ts';
+import type { ApiCallEnd } from '../../model/workload/index.ts';
+import { resourceAt } from './api-groups.ts';
 
 /**
  * The bucket bounds of both latency histograms, in seconds.

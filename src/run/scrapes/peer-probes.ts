@@ -1,8 +1,8 @@
-import type { Simulator } from '../../engine/index.js';
-import { ETCD_RELEASES, type Member } from '../../model/etcd/index.js';
-import type { MemberMetrics } from '../../model/etcd/metrics.js';
-import { tlsCosts } from '../../model/etcd/tls.js';
-import type { Network } from '../../model/network/index.js';
+import type { Simulator } from '../../engine/index.ts';
+import { ETCD_RELEASES, type Member } from '../../model/etcd/index.ts';
+import type { MemberMetrics } from '../../model/etcd/metrics.ts';
+import { tlsCosts } from '../../model/etcd/tls.ts';
+import type { Network } from '../../model/network/index.ts';
 
 /** How often a member probes each peer, and how often it adds the smoothed RTT to its histogram: normally, and after a failure. */
 const PROBE_SEC = 4;

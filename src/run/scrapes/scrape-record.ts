@@ -5,7 +5,7 @@
  * plus its count and its sum. A *column* is a series that is still growing, with one value per scrape.
  */
 
-import { Histogram, type MetricRegistry, type MetricSample, type Registered } from '../../model/metrics/index.js';
+import { Histogram, type MetricRegistry, type MetricSample, type Registered } from '../../model/metrics/index.ts';
 
 /** One line of a /metrics response, over time. */
 export interface ScrapedSeries {

@@ -6,12 +6,12 @@
  * probes from which etcd derives the RTT to its peers.
  */
 
-import { type Gauge, MetricRegistry } from '../../model/metrics/index.js';
-import type { Observations } from '../../model/observations.js';
-import type { WorkloadConfig } from '../../model/workload/index.js';
-import type { Cluster } from '../cluster.js';
-import { ApiserverMetrics } from './apiserver-metrics.js';
-import { type ScrapedMetrics, ScrapeRecord } from './scrape-record.js';
+import { type Gauge, MetricRegistry } from '../../model/metrics/index.ts';
+import type { Observations } from '../../model/observations.ts';
+import type { WorkloadConfig } from '../../model/workload/index.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiserverMetrics } from './apiserver-metrics.ts';
+import { type ScrapedMetrics, ScrapeRecord } from './scrape-record.ts';
 
 export interface ScrapeOptions {
   /** The scrape interval, a whole number. Default: 5 s, and more in long runs. */

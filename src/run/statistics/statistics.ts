@@ -3,7 +3,7 @@
  */
 
 import * as d3 from 'd3-array';
-import { studentTQuantile } from './student-t.js';
+import { studentTQuantile } from './student-t.ts';
 
 /** d3's functions, typed for input that is not empty, for which they never return undefined. */
 export const { mean, median, quantile } = d3 as {

@@ -5,7 +5,7 @@
  */
 
 import { sum } from 'd3-array';
-import { LATENCY_LIMITS_US, type Slice } from './summary.js';
+import { LATENCY_LIMITS_US, type Slice } from './summary.ts';
 
 type GrowingSlice = { -readonly [Key in keyof Slice]: Slice[Key] } & { succeeded: number[] };
 

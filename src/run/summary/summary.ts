@@ -4,12 +4,12 @@
  * duration that had not ended by then.
  */
 
-import type { RoleEvent } from '../../model/etcd/index.js';
-import type { FaultEvent } from '../../model/faults/index.js';
-import type { WorkloadEvent } from '../../model/workload/index.js';
-import type { StuckClient } from '../measuring/availability.js';
-import { matches } from '../measuring/metrics.js';
-import type { NotInjected } from '../result.js';
+import type { RoleEvent } from '../../model/etcd/index.ts';
+import type { FaultEvent } from '../../model/faults/index.ts';
+import type { WorkloadEvent } from '../../model/workload/index.ts';
+import type { StuckClient } from '../measuring/availability.ts';
+import { matches } from '../measuring/metrics.ts';
+import type { NotInjected } from '../result.ts';
 
 /** What is needed to explain a run's outcome. It can be serialised as JSON. Times are µs since the workload began. */
 export interface RunSummary {

@@ -7,12 +7,12 @@
  * (`raft.Step`).
  */
 
-import type { RaftEvent } from '../../model/etcd/index.js';
-import type { Observations } from '../../model/observations.js';
-import { kindOf } from '../../model/raft/confchange/conf-change.js';
-import type { RaftFacts } from '../../model/raft/events.js';
-import { BOOTSTRAP_TERM } from '../../model/raft/memory-storage.js';
-import { type Entry, type MemberId, type Message, NONE } from '../../model/raft/types.js';
+import type { RaftEvent } from '../../model/etcd/index.ts';
+import type { Observations } from '../../model/observations.ts';
+import { kindOf } from '../../model/raft/confchange/conf-change.ts';
+import type { RaftFacts } from '../../model/raft/events.ts';
+import { BOOTSTRAP_TERM } from '../../model/raft/memory-storage.ts';
+import { type Entry, type MemberId, type Message, NONE } from '../../model/raft/types.ts';
 import {
   changeInTrace,
   type LineName,
@@ -21,8 +21,8 @@ import {
   messageLine,
   sortedTexts,
   traceLine,
-} from './trace-line.js';
-import { durableState, fingerprint, TracedNode } from './traced-node.js';
+} from './trace-line.ts';
+import { durableState, fingerprint, TracedNode } from './traced-node.ts';
 
 /** The run did something for which the specification has no action. */
 export class UntraceableError extends Error {

@@ -3,7 +3,7 @@
  * an event, the id of its node (`nid`) and the node's state. The specification dictates the names of events and fields.
  */
 
-import type { ConfChangeSingle, Message, MessageType, RaftState } from '../../model/raft/types.js';
+import type { ConfChangeSingle, Message, MessageType, RaftState } from '../../model/raft/types.ts';
 
 /** The state of a node in one line of a trace for etcd-io/raft's TLA+ specification. */
 interface NodeState {

@@ -4,8 +4,8 @@
  * effect.
  */
 
-import type { RaftFacts } from '../../model/raft/events.js';
-import type { Message, RaftState } from '../../model/raft/types.js';
+import type { RaftFacts } from '../../model/raft/events.ts';
+import type { Message, RaftState } from '../../model/raft/types.ts';
 
 /** What survives a crash according to etcd-io/raft's TLA+ specification: everything that the node knew at its last Ready. */
 interface DurableState extends Pick<RaftFacts, 'term' | 'vote' | 'committed' | 'lastIndex' | 'lastTerm'> {

@@ -13,16 +13,16 @@
  * Values stay text, as written, since tables and files show them that way. Each has a *place* for errors: its line, or its flag.
  */
 
-import { readValue as readOption } from '../../engine/index.js';
-import type { SweepAxis } from '../config.js';
-import { readYamlValue, type ScenarioDocument } from '../document.js';
-import type { ErrorPlace } from '../error.js';
-import { type Problem, problemOf, toError } from '../issues.js';
-import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from '../path.js';
-import { type AppliedSetting, placeOf } from '../settings.js';
-import { caseNames, pathOfCases, settingsOfCase, unquoted } from './cases.js';
-import { AXIS_AS_MAP, MAX_AXES, MAX_AXIS_VALUES } from './declaration.js';
-import { type RangeProblem, type WrittenRange, writtenRange } from './range.js';
+import { readValue as readOption } from '../../engine/index.ts';
+import type { SweepAxis } from '../config.ts';
+import { readYamlValue, type ScenarioDocument } from '../document.ts';
+import type { ErrorPlace } from '../error.ts';
+import { type Problem, problemOf, toError } from '../issues.ts';
+import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from '../path.ts';
+import { type AppliedSetting, placeOf } from '../settings.ts';
+import { caseNames, pathOfCases, settingsOfCase, unquoted } from './cases.ts';
+import { AXIS_AS_MAP, MAX_AXES, MAX_AXIS_VALUES } from './declaration.ts';
+import { type RangeProblem, type WrittenRange, writtenRange } from './range.ts';
 
 export interface AxisValue {
   readonly text: string;

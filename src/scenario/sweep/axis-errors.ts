@@ -5,18 +5,18 @@
  * a cell is applied. A *place* is a line of the file, or a flag.
  */
 
-import { shellWord } from '../../words/shell.js';
-import { type Checks, checkData } from '../checks.js';
-import { choiceOptionAt, kindChosenAt, withoutForeignOptions } from '../choice-options.js';
-import { SHIPPED_CHOICES } from '../choices.js';
-import type { ScenarioError } from '../error.js';
-import { lineToPaste } from '../examples.js';
-import { type Problem, toError } from '../issues.js';
-import { formatPath, parsePath, startsWith } from '../path.js';
-import { applySetting } from '../settings.js';
-import { pathsSetBy } from './cases.js';
-import { valueToSet } from './cell-settings.js';
-import type { AxisCell } from './cells.js';
+import { shellWord } from '../../words/shell.ts';
+import { type Checks, checkData } from '../checks.ts';
+import { choiceOptionAt, kindChosenAt, withoutForeignOptions } from '../choice-options.ts';
+import { SHIPPED_CHOICES } from '../choices.ts';
+import type { ScenarioError } from '../error.ts';
+import { lineToPaste } from '../examples.ts';
+import { type Problem, toError } from '../issues.ts';
+import { formatPath, parsePath, startsWith } from '../path.ts';
+import { applySetting } from '../settings.ts';
+import { pathsSetBy } from './cases.ts';
+import { valueToSet } from './cell-settings.ts';
+import type { AxisCell } from './cells.ts';
 import {
   axisBelowMisplacedKey,
   axisInListItem,
@@ -24,8 +24,8 @@ import {
   axisOfTranslations,
   axisOfWords,
   type MeantAxis,
-} from './meant-axis.js';
-import type { Axis } from './values.js';
+} from './meant-axis.ts';
+import type { Axis } from './values.ts';
 
 /** Separates the axes that are well formed and do not overlap from the others, for which it returns errors. */
 export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]; errors: ScenarioError[] } {

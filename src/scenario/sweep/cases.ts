@@ -12,12 +12,12 @@
  * by the three settings of that case, so cells, `--set` and `--vary` need to know nothing about cases.
  */
 
-import { nearest, type OptionType } from '../../engine/index.js';
-import { SHIPPED_CHOICES } from '../choices.js';
-import type { SweepAxis } from '../config.js';
-import { fullPathIn } from '../find-path.js';
-import { optionAt } from '../option-at.js';
-import { isMap, type KeyPath, parsePath, valueAt } from '../path.js';
+import { nearest, type OptionType } from '../../engine/index.ts';
+import { SHIPPED_CHOICES } from '../choices.ts';
+import type { SweepAxis } from '../config.ts';
+import { fullPathIn } from '../find-path.ts';
+import { optionAt } from '../option-at.ts';
+import { isMap, type KeyPath, parsePath, valueAt } from '../path.ts';
 
 /** One setting of a case. */
 export interface CaseSetting {

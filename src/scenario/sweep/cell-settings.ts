@@ -1,9 +1,9 @@
 /* Turns a *cell* of a sweep, which has one value of each axis, into the settings that run it. */
 
-import { withDefaultsSpelledOut } from '../bare-names.js';
-import type { SweepAxis } from '../config.js';
-import { readYamlValue } from '../document.js';
-import { parsePath } from '../path.js';
+import { withDefaultsSpelledOut } from '../bare-names.ts';
+import type { SweepAxis } from '../config.ts';
+import { readYamlValue } from '../document.ts';
+import { parsePath } from '../path.ts';
 
 /** The settings that turn a scenario into one cell of its sweep. They mean the same in `--set`, where there are no axes. */
 export function settingsOfCell(

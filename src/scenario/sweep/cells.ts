@@ -7,8 +7,8 @@
  * Example: the listed axis `members: [3, 5]`, and 50 samples of `delay` and `loss`, give 2 x 50 cells, not 2 x 50 x 50.
  */
 
-import type { SweepConfig } from '../config.js';
-import type { Axis } from './values.js';
+import type { SweepConfig } from '../config.ts';
+import type { Axis } from './values.ts';
 
 /** One cell of a sweep. It maps the path of each axis to a value, as written: `{ 'cluster.members': '3' }`. */
 export type SweepCell = Readonly<Record<string, string>>;

@@ -12,14 +12,14 @@ import {
   choiceOptionAt,
   foreignOption,
   kindChosenAt,
-} from '../choice-options.js';
-import type { Choices } from '../choices.js';
-import type { ScenarioError } from '../error.js';
-import { valueAt, withoutValueAt } from '../path.js';
-import type { Setting } from '../settings.js';
-import { withCell } from './axis-errors.js';
-import { pathsSetBy } from './cases.js';
-import type { Axis } from './values.js';
+} from '../choice-options.ts';
+import type { Choices } from '../choices.ts';
+import type { ScenarioError } from '../error.ts';
+import { valueAt, withoutValueAt } from '../path.ts';
+import type { Setting } from '../settings.ts';
+import { withCell } from './axis-errors.ts';
+import { pathsSetBy } from './cases.ts';
+import type { Axis } from './values.ts';
 
 interface BaseScenario {
   readonly data: unknown;

@@ -6,15 +6,15 @@
  * several settings each, is compared by name: `design != today`.
  */
 
-import { nearest, type OptionType, readValue } from '../../engine/index.js';
-import { eitherOf } from '../../words/list.js';
-import type { Choices } from '../choices.js';
-import { readYamlValue } from '../document.js';
-import { type FoundOption, optionAt } from '../option-at.js';
-import { parsePath, valueAt } from '../path.js';
-import { SCENARIO } from '../schema.js';
-import { respelled } from '../spelling.js';
-import { caseCalled, caseNames, pathOfCases, unknownCase, unquoted } from './cases.js';
+import { nearest, type OptionType, readValue } from '../../engine/index.ts';
+import { eitherOf } from '../../words/list.ts';
+import type { Choices } from '../choices.ts';
+import { readYamlValue } from '../document.ts';
+import { type FoundOption, optionAt } from '../option-at.ts';
+import { parsePath, valueAt } from '../path.ts';
+import { SCENARIO } from '../schema.ts';
+import { respelled } from '../spelling.ts';
+import { caseCalled, caseNames, pathOfCases, unknownCase, unquoted } from './cases.ts';
 
 /** A condition that cells have to meet, such as `2 * network.members.egress.delay <= client.request-timeout`. */
 export interface Condition {

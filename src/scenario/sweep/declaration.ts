@@ -5,7 +5,7 @@
  * words what applies if a key is omitted. The type `names` is a map whose keys the user chooses.
  */
 
-import { declareKey, derived, map, number, wholeNumber } from '../declare.js';
+import { declareKey, derived, map, number, wholeNumber } from '../declare.ts';
 
 export const MAX_AXES = 12;
 export const MAX_AXIS_VALUES = 1000;

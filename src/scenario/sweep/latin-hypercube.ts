@@ -1,4 +1,4 @@
-import type { Stream } from '../../engine/index.js';
+import type { Stream } from '../../engine/index.ts';
 
 /** Random swaps that are tried to spread the points. Each looks at all points, so `MAX_COMPARISONS` caps the total. */
 const SWAPS_PER_POINT = 50;

@@ -4,18 +4,18 @@
  * Example: `crash,pause` are values of `faults[0].action`, and `linearizable,serializable` are `lget,sget` of `workload.operations`.
  */
 
-import { nearest, type OptionDeclaration, type OptionType } from '../../engine/index.js';
-import { search } from '../../words/search.js';
-import { SHIPPED_CHOICES } from '../choices.js';
-import { readYamlValue } from '../document.js';
-import { type SettingExample, yamlLine } from '../examples.js';
-import { likelyPaths } from '../find-path.js';
-import { translationOf } from '../guessed-keys.js';
-import { listItemPath } from '../list-item-path.js';
-import { allOptions, optionAt } from '../option-at.js';
-import { formatPath, type KeyPath, parsePath, startsWith, valueAt, withValueAt } from '../path.js';
-import { isWeight } from '../suggestions.js';
-import type { Axis } from './values.js';
+import { nearest, type OptionDeclaration, type OptionType } from '../../engine/index.ts';
+import { search } from '../../words/search.ts';
+import { SHIPPED_CHOICES } from '../choices.ts';
+import { readYamlValue } from '../document.ts';
+import { type SettingExample, yamlLine } from '../examples.ts';
+import { likelyPaths } from '../find-path.ts';
+import { translationOf } from '../guessed-keys.ts';
+import { listItemPath } from '../list-item-path.ts';
+import { allOptions, optionAt } from '../option-at.ts';
+import { formatPath, type KeyPath, parsePath, startsWith, valueAt, withValueAt } from '../path.ts';
+import { isWeight } from '../suggestions.ts';
+import type { Axis } from './values.ts';
 
 export interface MeantAxis {
   readonly path: string;

@@ -3,7 +3,7 @@
  * loads them for the whole sweep, and settings.ts then replaces each file by the name that its plug-in declares.
  */
 
-import { isMap, valueAt, withValueAt } from '../path.js';
+import { isMap, valueAt, withValueAt } from '../path.ts';
 
 const AXES = ['sweep', 'axes'];
 

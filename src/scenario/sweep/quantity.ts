@@ -1,6 +1,6 @@
 /* Parses and formats the numbers of a range such as `100ms..2s`, so that generated values keep the user's units. */
 
-import { type OptionType, readValue } from '../../engine/index.js';
+import { type OptionType, readValue } from '../../engine/index.ts';
 
 /** Numbers with units that can be compared and calculated with: `15ms` is 15000 µs. */
 export interface Quantity {

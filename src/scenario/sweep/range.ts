@@ -3,9 +3,9 @@
  * without `step`, `factor` or `points` is sampled at random instead.
  */
 
-import { exp, log, withoutUnitGap } from '../../engine/index.js';
-import { MAX_AXIS_VALUES } from './declaration.js';
-import { QuantityWriter, readQuantities } from './quantity.js';
+import { exp, log, withoutUnitGap } from '../../engine/index.ts';
+import { MAX_AXIS_VALUES } from './declaration.ts';
+import { QuantityWriter, readQuantities } from './quantity.ts';
 
 /** A range as written, either as `0ms..60ms,step=15ms` or as the map `{ from: 0ms, to: 60ms, step: 15ms }`. */
 export interface WrittenRange {

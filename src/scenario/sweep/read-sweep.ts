@@ -11,22 +11,22 @@
  * Example: `--vary members=3,5 --vary delay=0ms,15ms` gives four cells. With `--where 'members == 3 or delay > 0ms'`, three remain.
  */
 
-import type { Checks } from '../checks.js';
-import { type Choices, SHIPPED_CHOICES } from '../choices.js';
-import type { SweepAxis, SweepConfig } from '../config.js';
-import type { ScenarioDocument } from '../document.js';
-import type { ErrorPlace, ScenarioError } from '../error.js';
-import type { Problem } from '../issues.js';
-import { optionAt } from '../option-at.js';
-import { type KeyPath, parsePath, valueAt } from '../path.js';
-import { type AppliedSetting, placeOf, type Setting } from '../settings.js';
-import { writtenAxes } from './axes.js';
-import { type CellProblems, cellProblems, validAxes as checkAxes, withCell } from './axis-errors.js';
-import { caseNames } from './cases.js';
-import { type AxisCell, combinations, freeGroups, type SweepCell } from './cells.js';
-import { arrangeChoiceAxes } from './choice-axes.js';
-import { BadCondition, type Condition, readCondition } from './condition.js';
-import { type Axis, withValues } from './values.js';
+import type { Checks } from '../checks.ts';
+import { type Choices, SHIPPED_CHOICES } from '../choices.ts';
+import type { SweepAxis, SweepConfig } from '../config.ts';
+import type { ScenarioDocument } from '../document.ts';
+import type { ErrorPlace, ScenarioError } from '../error.ts';
+import type { Problem } from '../issues.ts';
+import { optionAt } from '../option-at.ts';
+import { type KeyPath, parsePath, valueAt } from '../path.ts';
+import { type AppliedSetting, placeOf, type Setting } from '../settings.ts';
+import { writtenAxes } from './axes.ts';
+import { type CellProblems, cellProblems, validAxes as checkAxes, withCell } from './axis-errors.ts';
+import { caseNames } from './cases.ts';
+import { type AxisCell, combinations, freeGroups, type SweepCell } from './cells.ts';
+import { arrangeChoiceAxes } from './choice-axes.ts';
+import { BadCondition, type Condition, readCondition } from './condition.ts';
+import { type Axis, withValues } from './values.ts';
 
 export interface SweepOptions extends Checks {
   /** Axes in addition to the file's; one with the same path replaces the file's. */

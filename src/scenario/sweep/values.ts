@@ -3,17 +3,17 @@
  * `data` is the scenario as plain data, and a *place* is the line or flag at which an error is reported.
  */
 
-import { type OptionType, Streams } from '../../engine/index.js';
-import type { Choices } from '../choices.js';
-import type { SweepAxis } from '../config.js';
-import type { ErrorPlace, ScenarioError } from '../error.js';
-import { optionAt } from '../option-at.js';
-import { parsePath } from '../path.js';
-import { respelled } from '../spelling.js';
-import type { AxisSource, AxisValue, WrittenAxis } from './axes.js';
-import { casesAt } from './cases.js';
-import { latinHypercube } from './latin-hypercube.js';
-import { isLogarithmic, readRange } from './range.js';
+import { type OptionType, Streams } from '../../engine/index.ts';
+import type { Choices } from '../choices.ts';
+import type { SweepAxis } from '../config.ts';
+import type { ErrorPlace, ScenarioError } from '../error.ts';
+import { optionAt } from '../option-at.ts';
+import { parsePath } from '../path.ts';
+import { respelled } from '../spelling.ts';
+import type { AxisSource, AxisValue, WrittenAxis } from './axes.ts';
+import { casesAt } from './cases.ts';
+import { latinHypercube } from './latin-hypercube.ts';
+import { isLogarithmic, readRange } from './range.ts';
 
 /** An axis with its values. */
 export interface Axis extends Pick<SweepAxis, 'cases'> {

@@ -5,9 +5,9 @@
  * Each state needs a membership change that has not reached all members. docs/reference/checker.md lists them under "Exemptions".
  */
 
-import { type Elector, someoneCanWin } from '../electable.js';
-import type { CoreNode } from './node.js';
-import type { CoreSettings } from './schedule.js';
+import { type Elector, someoneCanWin } from '../electable.ts';
+import type { CoreNode } from './node.ts';
+import type { CoreSettings } from './schedule.ts';
 
 /** @param running the members that do not stay down */
 export function isExcused(running: readonly CoreNode[], { preVote, checkQuorum }: CoreSettings): boolean {

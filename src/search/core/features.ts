@@ -7,7 +7,7 @@
  * the program `has` it.
  */
 
-import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.js';
+import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.ts';
 
 type CoreStepKind = Pick<CoreStep, 'action' | 'change'>;
 

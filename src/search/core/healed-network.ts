@@ -5,9 +5,9 @@
  * A *generation* is all the messages that the delivery of the previous generation has caused.
  */
 
-import type { CoreCluster, Envelope } from './cluster.js';
-import { LivelockDetector } from './livelock.js';
-import type { CoreNode } from './node.js';
+import type { CoreCluster, Envelope } from './cluster.ts';
+import { LivelockDetector } from './livelock.ts';
+import type { CoreNode } from './node.ts';
 
 export interface DeliveryOptions {
   readonly isLost?: (envelope: Envelope) => boolean;

@@ -6,12 +6,12 @@
  * are replaced by their effects: a `campaign` where a timeout expired, and `forget-leader` where a leader's lease had run out.
  */
 
-import type { RoleEvent } from '../../model/etcd/index.js';
-import { Observations } from '../../model/observations.js';
-import { memberNames } from '../members/schedule.js';
-import type { CheckedRun, CheckRunOptions } from '../subject.js';
-import { runCoreSchedule } from './run.js';
-import { type CoreSchedule, type CoreStep, withoutHealing } from './schedule.js';
+import type { RoleEvent } from '../../model/etcd/index.ts';
+import { Observations } from '../../model/observations.ts';
+import { memberNames } from '../members/schedule.ts';
+import type { CheckedRun, CheckRunOptions } from '../subject.ts';
+import { runCoreSchedule } from './run.ts';
+import { type CoreSchedule, type CoreStep, withoutHealing } from './schedule.ts';
 
 /** Runs a schedule, and also returns one without healing whose steps do what that run did. It may still end differently. */
 export function runAndListHealing(

@@ -7,15 +7,15 @@
  * The harness owns the storage, so the log is read from there, overlaid with the library's unstable entries and snapshot.
  */
 
-import type { WalWrite } from '../../model/etcd/unsynced-writes.js';
-import type { RoleCause } from '../../model/raft/events.js';
-import type { MemoryStorage } from '../../model/raft/memory-storage.js';
-import type { Configuration } from '../../model/raft/tracker/configuration.js';
-import type { ConfChangeV2, ConfState, Entry, MemberId, Message, RaftState, Ready } from '../../model/raft/types.js';
-import type { RaftLibrary } from './comparison/compare.js';
-import { type ArgumentOf, type CallName, contentOf } from './comparison/protocol.js';
-import { LibraryRun, type LibraryState, type SentMessage } from './library-run.js';
-import type { NodeStart, PeerProgress, RaftNode, ReadContext, StartRaftNode } from './raft-node.js';
+import type { WalWrite } from '../../model/etcd/unsynced-writes.ts';
+import type { RoleCause } from '../../model/raft/events.ts';
+import type { MemoryStorage } from '../../model/raft/memory-storage.ts';
+import type { Configuration } from '../../model/raft/tracker/configuration.ts';
+import type { ConfChangeV2, ConfState, Entry, MemberId, Message, RaftState, Ready } from '../../model/raft/types.ts';
+import type { RaftLibrary } from './comparison/compare.ts';
+import { type ArgumentOf, type CallName, contentOf } from './comparison/protocol.ts';
+import { LibraryRun, type LibraryState, type SentMessage } from './library-run.ts';
+import type { NodeStart, PeerProgress, RaftNode, ReadContext, StartRaftNode } from './raft-node.ts';
 
 /** Begins a run that the library drives, and returns the options for that run. A program serves one run at a time. */
 export function drivenBy(library: RaftLibrary): { readonly startRaft: StartRaftNode; readonly isOtherRaft: boolean } {

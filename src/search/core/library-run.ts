@@ -8,11 +8,11 @@
  * their number among all messages of the run.
  */
 
-import { InvariantError } from '../../engine/index.js';
-import { CAMPAIGN_TRANSFER } from '../../model/raft/rules.js';
-import type { ConfState, Entry, MemberId, Message, RaftState, Ready, Snapshot } from '../../model/raft/types.js';
-import { type Codec, string, WordReader, WordWriter } from './comparison/codec.js';
-import type { RaftLibrary } from './comparison/compare.js';
+import { InvariantError } from '../../engine/index.ts';
+import { CAMPAIGN_TRANSFER } from '../../model/raft/rules.ts';
+import type { ConfState, Entry, MemberId, Message, RaftState, Ready, Snapshot } from '../../model/raft/types.ts';
+import { type Codec, string, WordReader, WordWriter } from './comparison/codec.ts';
+import type { RaftLibrary } from './comparison/compare.ts';
 import {
   type ArgumentOf,
   CALLS,
@@ -21,8 +21,8 @@ import {
   PANICKED,
   status,
   TRANSFER_NUMBER,
-} from './comparison/protocol.js';
-import type { PeerProgress, ReadContext } from './raft-node.js';
+} from './comparison/protocol.ts';
+import type { PeerProgress, ReadContext } from './raft-node.ts';
 
 /** What the program says about a member after each call. */
 export interface LibraryState {

@@ -6,7 +6,7 @@
  * on, as when a follower catches up entry by entry. It is a livelock if many generations in a row have no message that is new.
  */
 
-import type { Envelope } from './cluster.js';
+import type { Envelope } from './cluster.ts';
 
 /** The first generations are not examined, since nearly all exchanges end within this many. */
 const UNCHECKED_GENERATIONS = 12;

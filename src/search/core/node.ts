@@ -11,19 +11,19 @@
  * the run.
  */
 
-import type { Streams } from '../../engine/index.js';
+import type { Streams } from '../../engine/index.ts';
 import {
   etcdDecisions,
   type MemberDecisions,
   type MemberOverrides,
   ROLE_OF_STATE,
   ticksOf,
-} from '../../model/etcd/decisions.js';
-import { recordsOf, UnsyncedWrites, type WalWrite } from '../../model/etcd/unsynced-writes.js';
-import { defaultRaftConfig } from '../../model/raft/config.js';
-import { BOOTSTRAP_TERM, MemoryStorage } from '../../model/raft/memory-storage.js';
-import { NO_ENTRIES, NO_MESSAGES } from '../../model/raft/message.js';
-import { isVoter } from '../../model/raft/quorum/joint.js';
+} from '../../model/etcd/decisions.ts';
+import { recordsOf, UnsyncedWrites, type WalWrite } from '../../model/etcd/unsynced-writes.ts';
+import { defaultRaftConfig } from '../../model/raft/config.ts';
+import { BOOTSTRAP_TERM, MemoryStorage } from '../../model/raft/memory-storage.ts';
+import { NO_ENTRIES, NO_MESSAGES } from '../../model/raft/message.ts';
+import { isVoter } from '../../model/raft/quorum/joint.ts';
 import {
   type ConfChangeV2,
   type ConfState,
@@ -34,15 +34,15 @@ import {
   type ReadState,
   type Ready,
   type Snapshot,
-} from '../../model/raft/types.js';
-import { APPLICATION } from '../steering/traits.js';
-import { changesAfter, storingCommitFirst } from '../torn-writes.js';
-import type { PrecautionName } from './precautions.js';
-import type { NodeStart, RaftNode, StartRaftNode } from './raft-node.js';
-import { ReadLedger } from './read-ledger.js';
-import { type CoreObserver, CoreReporter } from './reporter.js';
-import type { CoreSettings } from './schedule.js';
-import { raftConfigOf } from './settings.js';
+} from '../../model/raft/types.ts';
+import { APPLICATION } from '../steering/traits.ts';
+import { changesAfter, storingCommitFirst } from '../torn-writes.ts';
+import type { PrecautionName } from './precautions.ts';
+import type { NodeStart, RaftNode, StartRaftNode } from './raft-node.ts';
+import { ReadLedger } from './read-ledger.ts';
+import { type CoreObserver, CoreReporter } from './reporter.ts';
+import type { CoreSettings } from './schedule.ts';
+import { raftConfigOf } from './settings.ts';
 
 /** The nominal length of a tick. It is needed because variants read clocks, and give election timeouts as a duration. */
 export const TICK_US = 100_000;

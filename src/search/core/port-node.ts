@@ -6,14 +6,14 @@
  * `CallLog`, each call is also recorded, so that it can be repeated on the Go library.
  */
 
-import type { RecoveredLog } from '../../checking/log-recovery.js';
-import type { MemberDecisions } from '../../model/etcd/decisions.js';
-import type { WalWrite } from '../../model/etcd/unsynced-writes.js';
-import { RawNode } from '../../model/raft/raw-node.js';
-import type { ConfChangeV2, ConfState, MemberId, Message, Ready } from '../../model/raft/types.js';
-import type { CallLog } from './comparison/call-log.js';
-import { PortStatus } from './port-status.js';
-import { type NodeStart, PROPOSAL_BYTES, type RaftNode, type ReadContext } from './raft-node.js';
+import type { RecoveredLog } from '../../checking/log-recovery.ts';
+import type { MemberDecisions } from '../../model/etcd/decisions.ts';
+import type { WalWrite } from '../../model/etcd/unsynced-writes.ts';
+import { RawNode } from '../../model/raft/raw-node.ts';
+import type { ConfChangeV2, ConfState, MemberId, Message, Ready } from '../../model/raft/types.ts';
+import type { CallLog } from './comparison/call-log.ts';
+import { PortStatus } from './port-status.ts';
+import { type NodeStart, PROPOSAL_BYTES, type RaftNode, type ReadContext } from './raft-node.ts';
 
 export class PortNode extends PortStatus implements RaftNode {
   private readonly raw: RawNode;

@@ -1,10 +1,10 @@
 /* A read-only view of one member's state in our port of etcd-io/raft, as the `RaftStatus` that `etcdsim check` works with. */
 
-import type { RoleCause } from '../../model/raft/events.js';
-import type { Raft } from '../../model/raft/raft.js';
-import type { Configuration } from '../../model/raft/tracker/configuration.js';
-import type { Entry, MemberId, RaftState } from '../../model/raft/types.js';
-import type { PeerProgress, RaftStatus } from './raft-node.js';
+import type { RoleCause } from '../../model/raft/events.ts';
+import type { Raft } from '../../model/raft/raft.ts';
+import type { Configuration } from '../../model/raft/tracker/configuration.ts';
+import type { Entry, MemberId, RaftState } from '../../model/raft/types.ts';
+import type { PeerProgress, RaftStatus } from './raft-node.ts';
 
 export class PortStatus implements RaftStatus {
   readonly id: MemberId;

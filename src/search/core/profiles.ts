@@ -4,7 +4,7 @@
  * event at a member.
  */
 
-import type { RandomWalk, WalkProfile } from './random-walk.js';
+import type { RandomWalk, WalkProfile } from './random-walk.ts';
 
 // A move is [weights, action], and a reaction is [trigger, chances out of 8, action]. Each run draws one number from each list,
 // so [0, 0, 4] switches its action off in two runs of three.

@@ -9,14 +9,14 @@
  * All state is current: it changes with each call, and not only with the next Ready.
  */
 
-import type { RecoveredLog } from '../../checking/log-recovery.js';
-import type { DecidingProcess, MemberDecisions } from '../../model/etcd/decisions.js';
-import type { WalWrite } from '../../model/etcd/unsynced-writes.js';
-import type { RoleCause } from '../../model/raft/events.js';
-import type { MemoryStorage } from '../../model/raft/memory-storage.js';
-import type { RaftRules } from '../../model/raft/rules.js';
-import type { Configuration } from '../../model/raft/tracker/configuration.js';
-import type { Progress } from '../../model/raft/tracker/progress.js';
+import type { RecoveredLog } from '../../checking/log-recovery.ts';
+import type { DecidingProcess, MemberDecisions } from '../../model/etcd/decisions.ts';
+import type { WalWrite } from '../../model/etcd/unsynced-writes.ts';
+import type { RoleCause } from '../../model/raft/events.ts';
+import type { MemoryStorage } from '../../model/raft/memory-storage.ts';
+import type { RaftRules } from '../../model/raft/rules.ts';
+import type { Configuration } from '../../model/raft/tracker/configuration.ts';
+import type { Progress } from '../../model/raft/tracker/progress.ts';
 import type {
   ConfChangeV2,
   ConfState,
@@ -26,7 +26,7 @@ import type {
   RaftConfig,
   RaftState,
   Ready,
-} from '../../model/raft/types.js';
+} from '../../model/raft/types.ts';
 
 /** The size of the data of each proposal. */
 export const PROPOSAL_BYTES = 8;

@@ -9,9 +9,9 @@
  * Each step of the run counts as 1 ms, so `beganMs` also identifies a read.
  */
 
-import { jointCommitted } from '../../model/raft/quorum/joint.js';
-import type { MemberId } from '../../model/raft/types.js';
-import type { RaftStatus } from './raft-node.js';
+import { jointCommitted } from '../../model/raft/quorum/joint.ts';
+import type { MemberId } from '../../model/raft/types.ts';
+import type { RaftStatus } from './raft-node.ts';
 
 export class ReadLedger {
   /** The reads that the member has accepted in the latest term that it led, and has not confirmed. */

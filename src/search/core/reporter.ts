@@ -5,8 +5,8 @@
  * Raft does not announce a change of its role or commit index, so the reporter compares its status with the one that it saw last.
  */
 
-import type { ChangeCause, MemberEvent } from '../../model/etcd/index.js';
-import type { WalWrite } from '../../model/etcd/unsynced-writes.js';
+import type { ChangeCause, MemberEvent } from '../../model/etcd/index.ts';
+import type { WalWrite } from '../../model/etcd/unsynced-writes.ts';
 import {
   type ConfState,
   type Entry,
@@ -14,8 +14,8 @@ import {
   NONE,
   type RaftConfig,
   type RaftState,
-} from '../../model/raft/types.js';
-import type { RaftStatus } from './raft-node.js';
+} from '../../model/raft/types.ts';
+import type { RaftStatus } from './raft-node.ts';
 
 /** Where the events of a core's run go. */
 export interface CoreObserver {

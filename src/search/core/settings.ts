@@ -6,9 +6,9 @@
  * schedule tries that value, and a counterexample lists only the other values.
  */
 
-import type { RaftConfig } from '../../model/raft/types.js';
-import { PLAIN_SETTINGS } from '../members/schedule.js';
-import type { CoreSettings } from './schedule.js';
+import type { RaftConfig } from '../../model/raft/types.ts';
+import { PLAIN_SETTINGS } from '../members/schedule.ts';
+import type { CoreSettings } from './schedule.ts';
 
 /** The fields of Raft's configuration that no schedule sets. The compiler asks for a new field here or in `raftConfigOf`. */
 type LeftOut =

@@ -8,7 +8,7 @@
  * A candidate may name messages that are no longer sent. The run then delivers a similar one, or skips the step (run.ts).
  */
 
-import type { Stream } from '../../engine/index.js';
+import type { Stream } from '../../engine/index.ts';
 import {
   type CoreSchedule,
   type CoreSettings,
@@ -17,8 +17,8 @@ import {
   type MembershipChange,
   membersLeftDown,
   withHealing,
-} from './schedule.js';
-import { TUNINGS } from './settings.js';
+} from './schedule.ts';
+import { TUNINGS } from './settings.ts';
 
 /** Yields simpler versions of a failing schedule. The consumer adopts each that still fails, so `current()` may change at any `yield`. */
 export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedule> {

@@ -9,18 +9,18 @@
  * In a *round*, every member ticks once, and then all messages are delivered. Members that were removed do not tick.
  */
 
-import { countOccasions } from '../../checking/occasions.js';
+import { countOccasions } from '../../checking/occasions.ts';
 import {
   A_BUSY_TRANSFER_SUCCEEDS,
   A_DEAF_LEADER_IS_REPLACED,
   A_LEADER_STAYS,
   NO_DISRUPTIVE_REJOIN,
-} from '../../checking/properties.js';
-import { NONE } from '../../model/raft/types.js';
-import type { CoreCluster, Envelope } from './cluster.js';
-import type { HealedNetwork } from './healed-network.js';
-import type { CoreNode } from './node.js';
-import { raftConfigOf } from './settings.js';
+} from '../../checking/properties.ts';
+import { NONE } from '../../model/raft/types.ts';
+import type { CoreCluster, Envelope } from './cluster.ts';
+import type { HealedNetwork } from './healed-network.ts';
+import type { CoreNode } from './node.ts';
+import { raftConfigOf } from './settings.ts';
 
 /** The writes that arrive between two ticks of a busy transfer. A transfer needs fewer round trips than this. */
 const WRITES_PER_TICK = 20;

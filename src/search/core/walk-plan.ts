@@ -10,10 +10,10 @@
  * repeats those 212 steps, does something to m3, makes 30 other moves, and may then heal the cluster.
  */
 
-import type { Stream } from '../../engine/index.js';
-import type { Example } from '../steering/rarity.js';
-import { drawMembersLeftDown } from './random-cluster.js';
-import { type CoreSchedule, withHealing, withoutHealing } from './schedule.js';
+import type { Stream } from '../../engine/index.ts';
+import type { Example } from '../steering/rarity.ts';
+import { drawMembersLeftDown } from './random-cluster.ts';
+import { type CoreSchedule, withHealing, withoutHealing } from './schedule.ts';
 
 export interface Turn {
   /** The turn is taken after the move that reaches this step. */

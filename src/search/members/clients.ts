@@ -6,18 +6,18 @@
  * one member.
  */
 
-import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../checking/index.js';
-import type { ReplayedLog } from '../../checking/replay/replayed-log.js';
-import type { Simulator } from '../../engine/index.js';
-import type { Outcome, PutRequest, Request } from '../../model/api/index.js';
-import type { ClientProgram, EtcdClient, RequestSender } from '../../model/client/index.js';
-import { SEND_INTERVAL_US } from '../../model/client/lease-stream.js';
-import type { Member } from '../../model/etcd/index.js';
-import type { Proposal } from '../../model/etcd/proposals.js';
-import type { Cluster } from '../../run/cluster.js';
-import { type CallTemplate, fillIn, type PlaceholderName, type WatchCall } from './call.js';
-import { VALUE_BYTES } from './grammar.js';
-import type { ClientOperation, ClientStep } from './schedule.js';
+import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../checking/index.ts';
+import type { ReplayedLog } from '../../checking/replay/replayed-log.ts';
+import type { Simulator } from '../../engine/index.ts';
+import type { Outcome, PutRequest, Request } from '../../model/api/index.ts';
+import type { ClientProgram, EtcdClient, RequestSender } from '../../model/client/index.ts';
+import { SEND_INTERVAL_US } from '../../model/client/lease-stream.ts';
+import type { Member } from '../../model/etcd/index.ts';
+import type { Proposal } from '../../model/etcd/proposals.ts';
+import type { Cluster } from '../../run/cluster.ts';
+import { type CallTemplate, fillIn, type PlaceholderName, type WatchCall } from './call.ts';
+import { VALUE_BYTES } from './grammar.ts';
+import type { ClientOperation, ClientStep } from './schedule.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 

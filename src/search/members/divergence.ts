@@ -6,17 +6,17 @@
  * fails only once a put uses that lease. The comparison reads every key after every entry, so it runs only when a counterexample is replayed.
  */
 
-import { coversKey } from '../../checking/history/etcd-operation.js';
-import { branchTaken } from '../../checking/history/etcd-state.js';
-import { describeInFull, quote } from '../../checking/history/etcd-words.js';
-import { countWhile } from '../../checking/history/lists.js';
-import { type ReplayedEntry, ReplayedLog, type ReplayedState } from '../../checking/replay/replayed-log.js';
-import type { KeyValue } from '../../model/api/index.js';
-import type { Member, MemberEvent, MessageEvent } from '../../model/etcd/index.js';
-import { MvccStore } from '../../model/etcd/storage/index.js';
-import type { Observations } from '../../model/observations.js';
-import { listed } from '../../words/list.js';
-import { type Narrative, runTimeText } from '../narrative.js';
+import { coversKey } from '../../checking/history/etcd-operation.ts';
+import { branchTaken } from '../../checking/history/etcd-state.ts';
+import { describeInFull, quote } from '../../checking/history/etcd-words.ts';
+import { countWhile } from '../../checking/history/lists.ts';
+import { type ReplayedEntry, ReplayedLog, type ReplayedState } from '../../checking/replay/replayed-log.ts';
+import type { KeyValue } from '../../model/api/index.ts';
+import type { Member, MemberEvent, MessageEvent } from '../../model/etcd/index.ts';
+import { MvccStore } from '../../model/etcd/storage/index.ts';
+import type { Observations } from '../../model/observations.ts';
+import { listed } from '../../words/list.ts';
+import { type Narrative, runTimeText } from '../narrative.ts';
 
 /** The part of a member's state that the log determines. */
 interface AppliedState extends Omit<ReplayedState, 'store'> {

@@ -6,9 +6,9 @@
  * a disk worse for a long time.
  */
 
-import type { Stream } from '../../engine/index.js';
-import type { FaultName } from '../../model/faults/index.js';
-import type { FaultStep } from './schedule.js';
+import type { Stream } from '../../engine/index.ts';
+import type { FaultName } from '../../model/faults/index.ts';
+import type { FaultStep } from './schedule.ts';
 
 type Choices = Readonly<Record<string, readonly (string | number)[]>>;
 

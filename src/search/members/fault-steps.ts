@@ -5,12 +5,12 @@
  * the step's *subject*. When the schedule ends, the cluster is *healed*: all faults end, except those marked as `lasting`.
  */
 
-import { invariant, optionValues } from '../../engine/index.js';
-import type { Member, MemberEvent } from '../../model/etcd/index.js';
-import { faults, type Injection, injectionOf } from '../../model/faults/index.js';
-import type { Cluster } from '../../run/cluster.js';
-import type { Narrative } from '../narrative.js';
-import type { FaultStep, ScheduleStep, Target } from './schedule.js';
+import { invariant, optionValues } from '../../engine/index.ts';
+import type { Member, MemberEvent } from '../../model/etcd/index.ts';
+import { faults, type Injection, injectionOf } from '../../model/faults/index.ts';
+import type { Cluster } from '../../run/cluster.ts';
+import type { Narrative } from '../narrative.ts';
+import type { FaultStep, ScheduleStep, Target } from './schedule.ts';
 
 /** Is called when a fault is injected or ends. */
 type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection) => void;

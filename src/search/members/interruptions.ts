@@ -5,9 +5,9 @@
  * Example: a follower is paused for a second just as it is told to take over, and the leader is cut off shortly before the follower wakes.
  */
 
-import type { Stream } from '../../engine/index.js';
-import { CUTS, DISRUPTIONS, drawOptions, MAINTENANCE, weightedActions } from './drawn-faults.js';
-import type { CheckSettings, FaultStep, Target } from './schedule.js';
+import type { Stream } from '../../engine/index.ts';
+import { CUTS, DISRUPTIONS, drawOptions, MAINTENANCE, weightedActions } from './drawn-faults.ts';
+import type { CheckSettings, FaultStep, Target } from './schedule.ts';
 
 /** The disruptions that an operator starts. */
 const PLANNED_DISRUPTIONS: readonly string[] = ['move-leader', 'change-members'];

@@ -11,10 +11,10 @@
  * the question is asked in a repetition of the run, which ends at the overlap.
  */
 
-import type { Violation } from '../../checking/index.js';
-import { EXCLUSIVE_LEADER_LEASE } from '../../checking/properties.js';
-import type { Member, MemberEvent } from '../../model/etcd/index.js';
-import type { DecisionName } from '../../model/etcd/variant.js';
+import type { Violation } from '../../checking/index.ts';
+import { EXCLUSIVE_LEADER_LEASE } from '../../checking/properties.ts';
+import type { Member, MemberEvent } from '../../model/etcd/index.ts';
+import type { DecisionName } from '../../model/etcd/variant.ts';
 
 export interface LeaderOverlap {
   readonly atUs: number;

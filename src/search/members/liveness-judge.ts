@@ -5,17 +5,17 @@
  * Most checks make requests of their own, and simulate until those are served or a limit has passed. Each returns its violation, if any.
  */
 
-import { describeEvent } from '../../checking/history/watch-guarantees.js';
-import { judgeLiveness, type Violation } from '../../checking/index.js';
-import type { FinalSummary } from '../../checking/liveness.js';
-import { countOccasions, type Occasions } from '../../checking/occasions.js';
-import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
-import { owedEvent } from '../../checking/replay/watches.js';
-import { requestTimeoutUs } from '../../model/etcd/config.js';
-import type { MemberEvent } from '../../model/etcd/index.js';
-import { directClientName } from './clients.js';
-import { askEveryMember, type UnservedRequest, unservedText } from './member-service.js';
-import type { Recovery, RunParts } from './recovery.js';
+import { describeEvent } from '../../checking/history/watch-guarantees.ts';
+import { judgeLiveness, type Violation } from '../../checking/index.ts';
+import type { FinalSummary } from '../../checking/liveness.ts';
+import { countOccasions, type Occasions } from '../../checking/occasions.ts';
+import { EVERY_MEMBER_SERVES } from '../../checking/properties.ts';
+import { owedEvent } from '../../checking/replay/watches.ts';
+import { requestTimeoutUs } from '../../model/etcd/config.ts';
+import type { MemberEvent } from '../../model/etcd/index.ts';
+import { directClientName } from './clients.ts';
+import { askEveryMember, type UnservedRequest, unservedText } from './member-service.ts';
+import type { Recovery, RunParts } from './recovery.ts';
 
 /** Watches get this many times the limit for recovery, since a client needs 15 s to notice that its connection is dead. */
 const WATCH_LIMIT_FACTOR = 2;

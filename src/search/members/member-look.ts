@@ -3,11 +3,11 @@
  * (steering/traits.ts). `etcdsim check` counts them to steer its search towards rare states.
  */
 
-import type { Member } from '../../model/etcd/index.js';
-import type { MemberProcess } from '../../model/etcd/member-process.js';
-import { PortStatus } from '../core/port-status.js';
-import type { MemberView } from '../steering/situations.js';
-import { APPLICATION } from '../steering/traits.js';
+import type { Member } from '../../model/etcd/index.ts';
+import type { MemberProcess } from '../../model/etcd/member-process.ts';
+import { PortStatus } from '../core/port-status.ts';
+import type { MemberView } from '../steering/situations.ts';
+import { APPLICATION } from '../steering/traits.ts';
 
 /** @returns undefined while the member is down */
 export function viewOfMember(member: Member, nowUs: number): MemberView | undefined {

@@ -14,12 +14,12 @@
  * MoveLeader names the member itself as its target, since a real transfer would disturb the other requests.
  */
 
-import { STATE_ERRORS } from '../../checking/history/recorded-operation.js';
-import { ETCD_ERRORS, type Outcome, type PutRequest, type Request } from '../../model/api/index.js';
-import type { EtcdClient } from '../../model/client/index.js';
-import type { Member } from '../../model/etcd/index.js';
-import type { CheckClients } from './clients.js';
-import { VALUE_BYTES } from './grammar.js';
+import { STATE_ERRORS } from '../../checking/history/recorded-operation.ts';
+import { ETCD_ERRORS, type Outcome, type PutRequest, type Request } from '../../model/api/index.ts';
+import type { EtcdClient } from '../../model/client/index.ts';
+import type { Member } from '../../model/etcd/index.ts';
+import type { CheckClients } from './clients.ts';
+import { VALUE_BYTES } from './grammar.ts';
 
 /** No other request of a run uses `KEY`, `QUIET_KEY` or the lease IDs from `LEASE_ID_BASE` to `ABSENT_LEASE_ID`. */
 const KEY = 'served';

@@ -1,6 +1,6 @@
-import type { ClientMutation } from '../../checking/mutants/index.js';
-import { invariant } from '../../engine/index.js';
-import { balancers, type PickerPolicy } from '../../model/client/index.js';
+import type { ClientMutation } from '../../checking/mutants/index.ts';
+import { invariant } from '../../engine/index.ts';
+import { balancers, type PickerPolicy } from '../../model/client/index.ts';
 
 /** Looks up built-in balancers, and lets a mutant (a deliberate bug that the check must find) override their picks. */
 export function mutatedPolicy(mutation: ClientMutation): (name: string) => PickerPolicy {

@@ -5,9 +5,9 @@
  * `decisions`, the replaceable hooks that a member calls when it drives Raft.
  */
 
-import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.js';
-import type { RawNode } from '../../model/raft/raw-node.js';
-import type { Message } from '../../model/raft/types.js';
+import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.ts';
+import type { RawNode } from '../../model/raft/raw-node.ts';
+import type { Message } from '../../model/raft/types.ts';
 
 export interface RaftProbe {
   /** Raft is about to process a message from another member. */

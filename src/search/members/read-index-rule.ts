@@ -4,13 +4,13 @@
  * a client has already seen one of the missing entries. Source: Raft thesis §6.4. core/cluster.ts checks the same for Raft alone.
  */
 
-import type { Violation } from '../../checking/index.js';
-import { countOccasions, type Occasions } from '../../checking/occasions.js';
-import { FRESH_READ_INDEX } from '../../checking/properties.js';
-import type { RawNode } from '../../model/raft/raw-node.js';
-import type { Message } from '../../model/raft/types.js';
-import type { Cluster } from '../../run/cluster.js';
-import { runTimeText } from '../narrative.js';
+import type { Violation } from '../../checking/index.ts';
+import { countOccasions, type Occasions } from '../../checking/occasions.ts';
+import { FRESH_READ_INDEX } from '../../checking/properties.ts';
+import type { RawNode } from '../../model/raft/raw-node.ts';
+import type { Message } from '../../model/raft/types.ts';
+import type { Cluster } from '../../run/cluster.ts';
+import { runTimeText } from '../narrative.ts';
 
 interface ReadRound {
   /** Identifies the round's ReadIndex request. */

@@ -6,17 +6,17 @@
  * recovers, a simulated operator restarts the members that are needed, and disarms any alarm.
  */
 
-import { ViolationError } from '../../checking/index.js';
-import type { Member } from '../../model/etcd/index.js';
-import type { MemberId } from '../../model/raft/types.js';
-import type { Cluster } from '../../run/cluster.js';
-import { exitsIfItCampaigns, someoneCanWin } from '../electable.js';
-import type { Narrative } from '../narrative.js';
-import type { TimedWait } from '../slow-recovery.js';
-import type { CheckClients } from './clients.js';
-import type { FaultSteps } from './fault-steps.js';
-import type { HistoryJudge } from './history-judge.js';
-import { hasFault, type Schedule } from './schedule.js';
+import { ViolationError } from '../../checking/index.ts';
+import type { Member } from '../../model/etcd/index.ts';
+import type { MemberId } from '../../model/raft/types.ts';
+import type { Cluster } from '../../run/cluster.ts';
+import { exitsIfItCampaigns, someoneCanWin } from '../electable.ts';
+import type { Narrative } from '../narrative.ts';
+import type { TimedWait } from '../slow-recovery.ts';
+import type { CheckClients } from './clients.ts';
+import type { FaultSteps } from './fault-steps.ts';
+import type { HistoryJudge } from './history-judge.ts';
+import { hasFault, type Schedule } from './schedule.ts';
 
 /** A cluster without faults may take this long to recover, or this many election timeouts if that is longer. */
 const MIN_LIMIT_US = 30_000_000;

@@ -6,10 +6,10 @@
  * edit, which need not be simpler: it changes the timing or the route of a step, so that another step may become needless.
  */
 
-import type { Stream } from '../../engine/index.js';
-import { isObject } from '../../engine/shape.js';
-import { callShape } from './call.js';
-import { adaptSteps, drawFault, type ScheduleConstraints } from './random-schedule.js';
+import type { Stream } from '../../engine/index.ts';
+import { isObject } from '../../engine/shape.ts';
+import { callShape } from './call.ts';
+import { adaptSteps, drawFault, type ScheduleConstraints } from './random-schedule.ts';
 import {
   type CheckSettings,
   type ClientStep,
@@ -18,7 +18,7 @@ import {
   type Schedule,
   type ScheduleStep,
   type Target,
-} from './schedule.js';
+} from './schedule.ts';
 
 /** A schedule of complete members is simpler without these settings. */
 const OPTIONAL_SETTINGS = [

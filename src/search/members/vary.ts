@@ -10,12 +10,12 @@
  * 1,240 ms. Another slows m2's disk from then on, and cuts it off at 1,241 ms.
  */
 
-import type { Stream } from '../../engine/index.js';
-import type { Example } from '../steering/rarity.js';
-import type { Moment } from '../steering/situations.js';
-import { drawVolley } from './random-calls.js';
-import { adaptSteps, drawFault, drawSchedule, type ScheduleConstraints } from './random-schedule.js';
-import { MAX_MS, type Schedule, type ScheduleStep, type Target } from './schedule.js';
+import type { Stream } from '../../engine/index.ts';
+import type { Example } from '../steering/rarity.ts';
+import type { Moment } from '../steering/situations.ts';
+import { drawVolley } from './random-calls.ts';
+import { adaptSteps, drawFault, drawSchedule, type ScheduleConstraints } from './random-schedule.ts';
+import { MAX_MS, type Schedule, type ScheduleStep, type Target } from './schedule.ts';
 
 interface Variation {
   readonly draws: Stream;

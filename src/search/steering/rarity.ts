@@ -11,9 +11,9 @@
  * Source: the power schedules of Böhme, Pham and Roychoudhury, "Coverage-based greybox fuzzing as Markov chain", CCS 2016.
  */
 
-import type { Stream } from '../../engine/index.js';
-import { partitionPoint } from '../../engine/partition-point.js';
-import { CODE_COUNT, type Encounter, eventOf, forEachSituation, NO_EVENT, situationText } from './situations.js';
+import type { Stream } from '../../engine/index.ts';
+import { partitionPoint } from '../../engine/partition-point.ts';
+import { CODE_COUNT, type Encounter, eventOf, forEachSituation, NO_EVENT, situationText } from './situations.ts';
 
 /** A run, and the moment from which to vary it. */
 export interface Example<Run> {

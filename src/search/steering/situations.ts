@@ -12,11 +12,11 @@
  * a leader that is in a joint configuration" and "a leader is in a joint configuration and has uncommitted entries".
  */
 
-import type { MemberEvent } from '../../model/etcd/index.js';
-import type { RaftState } from '../../model/raft/types.js';
-import type { RaftStatus } from '../core/raft-node.js';
-import { TraitSet } from './trait-set.js';
-import { PendingEntries, raftTraits, TRAIT_TEXTS } from './traits.js';
+import type { MemberEvent } from '../../model/etcd/index.ts';
+import type { RaftState } from '../../model/raft/types.ts';
+import type { RaftStatus } from '../core/raft-node.ts';
+import { TraitSet } from './trait-set.ts';
+import { PendingEntries, raftTraits, TRAIT_TEXTS } from './traits.ts';
 
 export interface Moment {
   /** The time since the run's first step. A run of Raft alone has no clock, and counts each step as 1 ms. */

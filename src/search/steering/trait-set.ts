@@ -5,7 +5,7 @@
  * for Raft's traits, which come first, and one for the application's.
  */
 
-import { RAFT_TRAIT_COUNT } from './traits.js';
+import { RAFT_TRAIT_COUNT } from './traits.ts';
 
 export class TraitSet {
   private raft: number;

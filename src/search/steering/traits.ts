@@ -9,9 +9,9 @@
  * A set of traits is a bit mask. There are two masks, for Raft and for the application, since each has room for 31.
  */
 
-import type { Command, Proposal } from '../../model/etcd/proposals.js';
-import { type Entry, NONE } from '../../model/raft/types.js';
-import type { RaftStatus } from '../core/raft-node.js';
+import type { Command, Proposal } from '../../model/etcd/proposals.ts';
+import { type Entry, NONE } from '../../model/raft/types.ts';
+import type { RaftStatus } from '../core/raft-node.ts';
 
 const RAFT_TRAITS = {
   leaderless: 'knows no leader',

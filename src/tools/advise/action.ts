@@ -9,26 +9,26 @@
 
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
-import { closeInvariants } from '../../cli/assertions/open-checks.js';
-import type { OptionsOf } from '../../cli/command.js';
-import { settingsOf } from '../../cli/options.js';
-import { manifestJson } from '../../cli/output/manifest.js';
-import { printStderr } from '../../cli/output/output.js';
-import { filesFor } from '../../cli/output/report-file.js';
-import { Destination } from '../../cli/output/results.js';
-import { version } from '../../cli/package-info.js';
-import { loadScenario, readScenario } from '../../cli/scenario-file.js';
-import { interruption, type Session } from '../../cli/session.js';
-import { withStudy } from '../../cli/study.js';
-import { sectionsInOrderText } from '../../explain/report/section-text.js';
-import { toJson } from '../../report/json.js';
-import { colors } from '../../report/table.js';
-import type { Document } from '../../scenario/change.js';
-import { advise, advisedDocument, fixedDocument } from './advise.js';
-import type { adviseCommand } from './command.js';
-import { interimAdvice } from './interim.js';
-import { adviceReport } from './report.js';
-import { Runner } from './runner.js';
+import { closeInvariants } from '../../cli/assertions/open-checks.ts';
+import type { OptionsOf } from '../../cli/command.ts';
+import { settingsOf } from '../../cli/options.ts';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { filesFor } from '../../cli/output/report-file.ts';
+import { Destination } from '../../cli/output/results.ts';
+import { version } from '../../cli/package-info.ts';
+import { loadScenario, readScenario } from '../../cli/scenario-file.ts';
+import { interruption, type Session } from '../../cli/session.ts';
+import { withStudy } from '../../cli/study.ts';
+import { sectionsInOrderText } from '../../explain/report/section-text.ts';
+import { toJson } from '../../report/json.ts';
+import { colors } from '../../report/table.ts';
+import type { Document } from '../../scenario/change.ts';
+import { advise, advisedDocument, fixedDocument } from './advise.ts';
+import type { adviseCommand } from './command.ts';
+import { interimAdvice } from './interim.ts';
+import { adviceReport } from './report.ts';
+import { Runner } from './runner.ts';
 
 export default async function giveAdvice(
   session: Session,

@@ -7,15 +7,15 @@
  * client.
  */
 
-import type { Outcome } from '../../analysis/judging/comparison.js';
-import type { Interval } from '../../run/index.js';
-import type { Diagnosis } from './diagnose.js';
-import type { Rollout } from './rollout.js';
-import type { RoutingRow } from './routing.js';
-import type { Situation } from './situation.js';
-import type { ElectionCount } from './stability.js';
-import type { Stall } from './stalls.js';
-import type { Timeouts } from './variant.js';
+import type { Outcome } from '../../analysis/judging/comparison.ts';
+import type { Interval } from '../../run/index.ts';
+import type { Diagnosis } from './diagnose.ts';
+import type { Rollout } from './rollout.ts';
+import type { RoutingRow } from './routing.ts';
+import type { Situation } from './situation.ts';
+import type { ElectionCount } from './stability.ts';
+import type { Stall } from './stalls.ts';
+import type { Timeouts } from './variant.ts';
 
 /** What to optimize: the time without a leader after a crash, request latency, few spurious elections, or a mix of these. */
 export const GOALS = ['mix', 'outage', 'latency', 'stability'] as const;

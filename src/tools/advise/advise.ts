@@ -6,24 +6,24 @@
  * the longest stalls that the cluster is known to have. A *rollout* is the simulated procedure that applies a change.
  */
 
-import { timeoutsChange } from '../../analysis/resources.js';
-import { confidenceInterval, mean } from '../../run/index.js';
-import { limitWarnings } from '../../run/release-limits.js';
-import { changed, type Document, pathsWithKey } from '../../scenario/change.js';
-import { type Choices, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
-import { differingTimeoutsText, votersOf } from '../../scenario/voters.js';
-import type { Advice, Change, Goal } from './advice.js';
-import { balancerForReleasedEtcd, choosePlacement } from './choose-placement.js';
-import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.js';
-import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, isHealthy } from './diagnose.js';
-import { type Health, keepsLeader } from './health.js';
-import { chooseRunSec } from './latency.js';
-import { endpointsRollout, type Rollout, restartRollout, transferRollout, withRaftChange } from './rollout.js';
-import { compareRoutings } from './routing.js';
-import type { Runner } from './runner.js';
-import { type Situation, situationOf } from './situation.js';
-import { hasEvidence, measureStalls, type Tails, tailsOf } from './stalls.js';
-import { type Checked, calmDocument, type Timeouts, withRunTime } from './variant.js';
+import { timeoutsChange } from '../../analysis/resources.ts';
+import { confidenceInterval, mean } from '../../run/index.ts';
+import { limitWarnings } from '../../run/release-limits.ts';
+import { changed, type Document, pathsWithKey } from '../../scenario/change.ts';
+import { type Choices, parseScenario, type ResolvedScenario } from '../../scenario/index.ts';
+import { differingTimeoutsText, votersOf } from '../../scenario/voters.ts';
+import type { Advice, Change, Goal } from './advice.ts';
+import { balancerForReleasedEtcd, choosePlacement } from './choose-placement.ts';
+import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.ts';
+import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, isHealthy } from './diagnose.ts';
+import { type Health, keepsLeader } from './health.ts';
+import { chooseRunSec } from './latency.ts';
+import { endpointsRollout, type Rollout, restartRollout, transferRollout, withRaftChange } from './rollout.ts';
+import { compareRoutings } from './routing.ts';
+import type { Runner } from './runner.ts';
+import { type Situation, situationOf } from './situation.ts';
+import { hasEvidence, measureStalls, type Tails, tailsOf } from './stalls.ts';
+import { type Checked, calmDocument, type Timeouts, withRunTime } from './variant.ts';
 
 interface AdviceOptions {
   readonly runner: Runner;

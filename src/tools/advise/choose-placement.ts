@@ -7,18 +7,18 @@
  * parsed YAML, and `Checked` is a validated document with the scenario that it resolves to.
  */
 
-import { selectLowest } from '../../analysis/sweep/selection.js';
-import { mean } from '../../run/index.js';
-import { changed, type Document } from '../../scenario/change.js';
-import { votersOf } from '../../scenario/voters.js';
-import type { Change, SlowLeader } from './advice.js';
-import { endpointChoices } from './endpoints.js';
-import { FRESH_REPLICATIONS, measureLatencies } from './latency.js';
-import { afterElection, slowestPossibleLeader } from './next-election.js';
-import { paired, type ReplicationValues } from './paired.js';
-import type { Runner } from './runner.js';
-import type { Situation } from './situation.js';
-import type { Checked } from './variant.js';
+import { selectLowest } from '../../analysis/sweep/selection.ts';
+import { mean } from '../../run/index.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import { votersOf } from '../../scenario/voters.ts';
+import type { Change, SlowLeader } from './advice.ts';
+import { endpointChoices } from './endpoints.ts';
+import { FRESH_REPLICATIONS, measureLatencies } from './latency.ts';
+import { afterElection, slowestPossibleLeader } from './next-election.ts';
+import { paired, type ReplicationValues } from './paired.ts';
+import type { Runner } from './runner.ts';
+import type { Situation } from './situation.ts';
+import type { Checked } from './variant.ts';
 
 /** Policies that send requests where they are answered soonest. All others do what round robin does, or serve a special purpose. */
 const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];

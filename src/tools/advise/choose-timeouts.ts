@@ -9,19 +9,19 @@
  * stands for the cluster's current timeouts.
  */
 
-import { MAX_ELECTION_MS } from '../../analysis/resources.js';
-import { selectLowest } from '../../analysis/sweep/selection.js';
-import { confidenceInterval, mean } from '../../run/index.js';
-import { supportedBy } from '../../run/release-limits.js';
-import type { Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Change, Goal, TimeoutsRow } from './advice.js';
-import { type Paired, paired, type ReplicationValues } from './paired.js';
-import type { Runner } from './runner.js';
-import type { Situation } from './situation.js';
-import { countElections, type ElectionCount } from './stability.js';
-import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.js';
-import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
+import { MAX_ELECTION_MS } from '../../analysis/resources.ts';
+import { selectLowest } from '../../analysis/sweep/selection.ts';
+import { confidenceInterval, mean } from '../../run/index.ts';
+import { supportedBy } from '../../run/release-limits.ts';
+import type { Document } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import type { Change, Goal, TimeoutsRow } from './advice.ts';
+import { type Paired, paired, type ReplicationValues } from './paired.ts';
+import type { Runner } from './runner.ts';
+import type { Situation } from './situation.ts';
+import { countElections, type ElectionCount } from './stability.ts';
+import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.ts';
+import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.ts';
 
 /**
  * A leader has to survive a stall of this length, ms. A virtual machine pauses this long at the end of a live migration, which

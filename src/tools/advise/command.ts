@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { newCommand } from '../../cli/command.js';
-import { checkFormatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
-import { GOALS } from './advice.js';
+import { newCommand } from '../../cli/command.ts';
+import { checkFormatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
+import { GOALS } from './advice.ts';
 
 /** `etcdsim advise SCENARIO`: what a cluster should set, and what it gains. */
 export const adviseCommand = () =>

@@ -13,11 +13,11 @@ import {
   RESOURCES,
   type Resource,
   remediesOf,
-} from '../../analysis/resources.js';
-import { changed, type Document } from '../../scenario/change.js';
-import { type Health, keepsLeader, measureHealth } from './health.js';
-import type { Runner } from './runner.js';
-import type { Checked } from './variant.js';
+} from '../../analysis/resources.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import { type Health, keepsLeader, measureHealth } from './health.ts';
+import type { Runner } from './runner.ts';
+import type { Checked } from './variant.ts';
 
 /** How a cluster does without any fault, and what fixes it. The names of the fields are those of the JSON output. */
 export interface Diagnosis {

@@ -1,8 +1,8 @@
 /* Writes etcd's flags as a configuration snippet for a Kubernetes distribution, such as kubeadm or K3s. */
 
 import { stringify } from 'yaml';
-import { OPENSHIFT_PROFILES } from '../../run/release-limits.js';
-import type { Distribution } from '../../scenario/config.js';
+import { OPENSHIFT_PROFILES } from '../../run/release-limits.ts';
+import type { Distribution } from '../../scenario/config.ts';
 
 /** Values of etcd's flags, by their names without dashes. */
 export type Flags = Readonly<Record<string, string>>;

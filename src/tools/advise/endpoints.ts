@@ -8,10 +8,10 @@
  * suitable after the next election.
  */
 
-import { meanUs } from '../../engine/index.js';
-import { mean } from '../../run/index.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { roundTripUs } from '../../scenario/resolve-network.js';
+import { meanUs } from '../../engine/index.ts';
+import { mean } from '../../run/index.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { roundTripUs } from '../../scenario/resolve-network.ts';
 
 /** A member counts as further away or slower than another if its cost is higher by more than this factor. */
 const COST_GAP_RATIO = 1.1;

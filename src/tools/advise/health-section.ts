@@ -5,17 +5,17 @@
  * `together` has the changes that were tried in combination. `relief` has longer timeouts that only keep the leader.
  */
 
-import type { ReportSection } from '../../explain/report/section.js';
-import { mean } from '../../run/index.js';
-import { asSettings, type Document } from '../../scenario/change.js';
-import { durationText, millisecondsText } from '../../words/duration.js';
-import { listed, sentences } from '../../words/list.js';
-import { countText, percentText } from '../../words/number.js';
-import { shellWord } from '../../words/shell.js';
-import type { Advice } from './advice.js';
-import { adjusted, type Diagnosis } from './diagnose.js';
-import type { Health, Symptom } from './health.js';
-import { calmDocument } from './variant.js';
+import type { ReportSection } from '../../explain/report/section.ts';
+import { mean } from '../../run/index.ts';
+import { asSettings, type Document } from '../../scenario/change.ts';
+import { durationText, millisecondsText } from '../../words/duration.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { countText, percentText } from '../../words/number.ts';
+import { shellWord } from '../../words/shell.ts';
+import type { Advice } from './advice.ts';
+import { adjusted, type Diagnosis } from './diagnose.ts';
+import type { Health, Symptom } from './health.ts';
+import { calmDocument } from './variant.ts';
 
 const SYMPTOMS: Readonly<Record<Symptom, string>> = {
   'no-leader': 'it has no leader',

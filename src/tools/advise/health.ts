@@ -7,14 +7,14 @@
  */
 
 import { sum } from 'd3-array';
-import { worstProjectionWarnings } from '../../analysis/judging/projections.js';
-import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
-import { builtInWorkload } from '../../scenario/built-ins.js';
-import { changed } from '../../scenario/change.js';
-import { demandOf } from '../../scenario/demand.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import type { ProbeResult, Runner } from './runner.js';
-import { type Checked, withRunTime } from './variant.js';
+import { worstProjectionWarnings } from '../../analysis/judging/projections.ts';
+import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.ts';
+import { builtInWorkload } from '../../scenario/built-ins.ts';
+import { changed } from '../../scenario/change.ts';
+import { demandOf } from '../../scenario/demand.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import type { ProbeResult, Runner } from './runner.ts';
+import { type Checked, withRunTime } from './variant.ts';
 
 export type Symptom = 'no-leader' | 'loses-leader' | 'no-requests' | 'failed' | 'unanswered' | 'falls-behind';
 

@@ -1,8 +1,8 @@
-import { countText } from '../../words/number.js';
-import type { AdviceObserver } from './advise.js';
-import { isHealthy } from './diagnose.js';
-import { fixText, runsText, symptomsText } from './health-section.js';
-import { afterAndBeforeText, shortName } from './report.js';
+import { countText } from '../../words/number.ts';
+import type { AdviceObserver } from './advise.ts';
+import { isHealthy } from './diagnose.ts';
+import { fixText, runsText, symptomsText } from './health-section.ts';
+import { afterAndBeforeText, shortName } from './report.ts';
 
 /** Prints a progress line for each step of `advise`. No line recommends a change, since a later step may still rule it out. */
 export function interimAdvice(show: (line: string) => void): AdviceObserver {

@@ -3,13 +3,13 @@
  * *replication* selects the seed of a run. A disk's *slow phases* are rare periods in which its fsyncs take much longer.
  */
 
-import { mean, type ProbeSamples } from '../../run/index.js';
-import type { Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import type { ReplicationValues } from './paired.js';
-import type { Runner } from './runner.js';
-import { slowPhasesOf } from './stability.js';
-import { withRunTime, withSteadyDisks } from './variant.js';
+import { mean, type ProbeSamples } from '../../run/index.ts';
+import type { Document } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import type { ReplicationValues } from './paired.ts';
+import type { Runner } from './runner.ts';
+import { slowPhasesOf } from './stability.ts';
+import { withRunTime, withSteadyDisks } from './variant.ts';
 
 /** The number of requests that a run aims at, within the following limits for its length. */
 const REQUESTS = 600;

@@ -5,14 +5,14 @@
  * `situation.kinds` names one member of each group with equal machines and RTTs, so with only one kind, all leaders are alike.
  */
 
-import { mean } from '../../run/index.js';
-import { changed, type Document } from '../../scenario/change.js';
-import { votersOf } from '../../scenario/voters.js';
-import type { Change, SlowLeader } from './advice.js';
-import { FRESH_REPLICATIONS, measureLatencies } from './latency.js';
-import type { Runner } from './runner.js';
-import type { Situation } from './situation.js';
-import type { Checked } from './variant.js';
+import { mean } from '../../run/index.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import { votersOf } from '../../scenario/voters.ts';
+import type { Change, SlowLeader } from './advice.ts';
+import { FRESH_REPLICATIONS, measureLatencies } from './latency.ts';
+import type { Runner } from './runner.ts';
+import type { Situation } from './situation.ts';
+import type { Checked } from './variant.ts';
 
 /** The replications that measure a change under another leader. */
 const FEW_REPLICATIONS = FRESH_REPLICATIONS.slice(0, 3);

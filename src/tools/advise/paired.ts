@@ -1,7 +1,7 @@
 /* Compares two settings that `advise` has tried with the same random numbers, by the rules of analysis/judging/comparison.ts. */
 
-import { compareValues, type Outcome } from '../../analysis/judging/comparison.js';
-import type { Interval } from '../../run/index.js';
+import { compareValues, type Outcome } from '../../analysis/judging/comparison.ts';
+import type { Interval } from '../../run/index.ts';
 
 /** One value per replication; undefined where a run had nothing to measure. */
 export type ReplicationValues = readonly (number | undefined)[];

@@ -7,21 +7,21 @@
  */
 
 import { stringify } from 'yaml';
-import { groupBy } from '../../engine/index.js';
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { ReportSection, SectionRow } from '../../explain/report/section.js';
-import { rangeText, significantDigitsText } from '../../report/numbers.js';
-import { changed, type Document } from '../../scenario/change.js';
-import { capital, eitherOf, listed, sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import type { Advice, Change } from './advice.js';
-import { advisedDocument, fixedDocument } from './advise.js';
-import { healthSection } from './health-section.js';
-import { fixRolloutSection, rolloutSection } from './rollout-section.js';
-import { routingSection, saferRoutings } from './routing.js';
-import { electionsText, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
-import type { Checked } from './variant.js';
+import { groupBy } from '../../engine/index.ts';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import type { ReportSection, SectionRow } from '../../explain/report/section.ts';
+import { rangeText, significantDigitsText } from '../../report/numbers.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import { capital, eitherOf, listed, sentences } from '../../words/list.ts';
+import { countText } from '../../words/number.ts';
+import type { Advice, Change } from './advice.ts';
+import { advisedDocument, fixedDocument } from './advise.ts';
+import { healthSection } from './health-section.ts';
+import { fixRolloutSection, rolloutSection } from './rollout-section.ts';
+import { routingSection, saferRoutings } from './routing.ts';
+import { electionsText, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.ts';
+import type { Checked } from './variant.ts';
 
 /**
  * The advice as sections, for the terminal and for `--report`. The first has the conclusion and the warnings.

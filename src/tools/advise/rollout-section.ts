@@ -10,17 +10,17 @@ import {
   moveLeaderScript,
   noSpaceScript,
   ROLLING_RESTART_SCRIPT,
-} from '../../explain/etcdctl-scripts.js';
-import type { ReportSection } from '../../explain/report/section.js';
-import { significantDigitsText } from '../../report/numbers.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { millisecondsText } from '../../words/duration.js';
-import { sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import type { Advice, Change } from './advice.js';
-import { type Flags, flagsIn, settingsSnippet } from './distributions.js';
-import type { Rollout, RolloutStep } from './rollout.js';
-import { timeoutsText } from './timeouts-sections.js';
+} from '../../explain/etcdctl-scripts.ts';
+import type { ReportSection } from '../../explain/report/section.ts';
+import { significantDigitsText } from '../../report/numbers.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { millisecondsText } from '../../words/duration.ts';
+import { sentences } from '../../words/list.ts';
+import { countText } from '../../words/number.ts';
+import type { Advice, Change } from './advice.ts';
+import { type Flags, flagsIn, settingsSnippet } from './distributions.ts';
+import type { Rollout, RolloutStep } from './rollout.ts';
+import { timeoutsText } from './timeouts-sections.ts';
 
 const ORDERS: Readonly<Record<Rollout['order'], string>> = {
   'leader-last': 'restart one member at a time, the leader last',

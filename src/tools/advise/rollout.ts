@@ -10,12 +10,12 @@
  */
 
 import { max } from 'd3-array';
-import { timeoutsChange } from '../../analysis/resources.js';
-import { mean } from '../../run/index.js';
-import { changed, changesForAllMembers, type Document } from '../../scenario/change.js';
-import { votersOf } from '../../scenario/voters.js';
-import type { ProbeResult, Runner } from './runner.js';
-import { type Checked, type Timeouts, withRunTime, withSteadyDisks } from './variant.js';
+import { timeoutsChange } from '../../analysis/resources.ts';
+import { mean } from '../../run/index.ts';
+import { changed, changesForAllMembers, type Document } from '../../scenario/change.ts';
+import { votersOf } from '../../scenario/voters.ts';
+import type { ProbeResult, Runner } from './runner.ts';
+import { type Checked, type Timeouts, withRunTime, withSteadyDisks } from './variant.ts';
 
 /** A procedure that applies a change to a running cluster, with its simulated results. */
 export interface Rollout {

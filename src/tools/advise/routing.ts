@@ -9,16 +9,16 @@
  * `one-sick-member` scenario includes both effects.
  */
 
-import type { ReportSection } from '../../explain/report/section.js';
-import { significantDigitsText } from '../../report/numbers.js';
-import { mean } from '../../run/index.js';
-import { changed, type Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { votersOf } from '../../scenario/voters.js';
-import { sentences } from '../../words/list.js';
-import { percentText } from '../../words/number.js';
-import type { Runner } from './runner.js';
-import { type Checked, withRunTime, withSteadyDisks } from './variant.js';
+import type { ReportSection } from '../../explain/report/section.ts';
+import { significantDigitsText } from '../../report/numbers.ts';
+import { mean } from '../../run/index.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { votersOf } from '../../scenario/voters.ts';
+import { sentences } from '../../words/list.ts';
+import { percentText } from '../../words/number.ts';
+import type { Runner } from './runner.ts';
+import { type Checked, withRunTime, withSteadyDisks } from './variant.ts';
 
 const FAULTS = [
   { action: 'crash', heading: 'crashes' },

@@ -1,7 +1,7 @@
-import type { Study, StudyCase } from '../../host/jobs/study.js';
-import type { ProbeName, ProbeSamples } from '../../run/index.js';
-import type { ProbedRun } from '../../run/measuring/probes/index.js';
-import type { Document } from '../../scenario/change.js';
+import type { Study, StudyCase } from '../../host/jobs/study.ts';
+import type { ProbeName, ProbeSamples } from '../../run/index.ts';
+import type { ProbedRun } from '../../run/measuring/probes/index.ts';
+import type { Document } from '../../scenario/change.ts';
 
 /** One run of a scenario. Its probe is an observer that collects samples, such as latencies. */
 export interface ProbeRun {

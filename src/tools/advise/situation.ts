@@ -1,9 +1,9 @@
-import { meanUs } from '../../engine/index.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { kindsByPlacement } from '../../scenario/member-kinds.js';
-import { roundTripUs } from '../../scenario/resolve-network.js';
-import { votersOf, voterWithShortestTimeout } from '../../scenario/voters.js';
-import type { Timeouts } from './variant.js';
+import { meanUs } from '../../engine/index.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { kindsByPlacement } from '../../scenario/member-kinds.ts';
+import { roundTripUs } from '../../scenario/resolve-network.ts';
+import { votersOf, voterWithShortestTimeout } from '../../scenario/voters.ts';
+import type { Timeouts } from './variant.ts';
 
 /** The facts about a cluster from which `advise` derives the timeouts and leaders to try. */
 export interface Situation {

@@ -6,13 +6,13 @@
  */
 
 import { sum } from 'd3-array';
-import { meanUs } from '../../engine/index.js';
-import type { ProbeSamples } from '../../run/index.js';
-import { changed, type Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { votersOf } from '../../scenario/voters.js';
-import type { ProbeRun, Runner } from './runner.js';
-import { type Checked, type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
+import { meanUs } from '../../engine/index.ts';
+import type { ProbeSamples } from '../../run/index.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import { votersOf } from '../../scenario/voters.ts';
+import type { ProbeRun, Runner } from './runner.ts';
+import { type Checked, type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.ts';
 
 const MONTH_SEC = 30 * 24 * 3600;
 

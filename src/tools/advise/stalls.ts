@@ -6,16 +6,16 @@
  */
 
 import { max, min } from 'd3-array';
-import { type DurationDistribution, optionValues, Streams } from '../../engine/index.js';
-import { firstReplications } from '../../host/jobs/study.js';
-import { effectOf } from '../../model/faults/index.js';
-import { slowDisk } from '../../model/faults/slow-disk.js';
-import { builtInFault } from '../../scenario/built-ins.js';
-import { changed, type Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import { votersOf } from '../../scenario/voters.js';
-import type { ProbeRun, Runner } from './runner.js';
-import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
+import { type DurationDistribution, optionValues, Streams } from '../../engine/index.ts';
+import { firstReplications } from '../../host/jobs/study.ts';
+import { effectOf } from '../../model/faults/index.ts';
+import { slowDisk } from '../../model/faults/slow-disk.ts';
+import { builtInFault } from '../../scenario/built-ins.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import { votersOf } from '../../scenario/voters.ts';
+import type { ProbeRun, Runner } from './runner.ts';
+import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.ts';
 
 const KINDS = ['disk', 'process', 'network'] as const;
 type StallKind = (typeof KINDS)[number];

@@ -6,15 +6,15 @@
  * row's `whose` says where its timeouts come from, such as "etcd's default".
  */
 
-import type { ReportSection } from '../../explain/report/section.js';
-import type { RankFigureSpec } from '../../report/figures/rank-figure.js';
-import { changed, type Document } from '../../scenario/change.js';
-import { millisecondsText } from '../../words/duration.js';
-import { eitherOf, sentences } from '../../words/list.js';
-import { countText, unbroken } from '../../words/number.js';
-import type { Advice, Change, TimeoutsRow } from './advice.js';
-import { ENOUGH_FSYNCS, type Stall } from './stalls.js';
-import { type Timeouts, withTimeouts } from './variant.js';
+import type { ReportSection } from '../../explain/report/section.ts';
+import type { RankFigureSpec } from '../../report/figures/rank-figure.ts';
+import { changed, type Document } from '../../scenario/change.ts';
+import { millisecondsText } from '../../words/duration.ts';
+import { eitherOf, sentences } from '../../words/list.ts';
+import { countText, unbroken } from '../../words/number.ts';
+import type { Advice, Change, TimeoutsRow } from './advice.ts';
+import { ENOUGH_FSYNCS, type Stall } from './stalls.ts';
+import { type Timeouts, withTimeouts } from './variant.ts';
 
 export function timeoutsText({ heartbeatMs, electionMs }: Timeouts): string {
   return `${heartbeatMs} / ${electionMs} ms`;

@@ -5,8 +5,8 @@
  * `changed(document, { 'a.b': value })` sets a path, and `undefined` deletes it. Edits of members need a `calmDocument`.
  */
 
-import { changed, type Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
+import { changed, type Document } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
 
 /** Any map within a document. */
 type Data = Document;

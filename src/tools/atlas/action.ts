@@ -6,16 +6,16 @@
  * cluster of Raft alone (bare-cluster.ts), and text.ts prints the tables.
  */
 
-import type { OptionsOf } from '../../cli/command.js';
-import { EXIT, UsageError } from '../../cli/failure.js';
-import { printStderr } from '../../cli/output/output.js';
-import { Destination } from '../../cli/output/results.js';
-import { version } from '../../cli/package-info.js';
-import { startProgress } from '../../cli/progress.js';
-import type { Session } from '../../cli/session.js';
-import { type AtlasRow, atlasCells, rowOf } from './atlas.js';
-import { type atlasCommand, SEED } from './command.js';
-import { atlasCsv, atlasFiles, atlasText } from './text.js';
+import type { OptionsOf } from '../../cli/command.ts';
+import { EXIT, UsageError } from '../../cli/failure.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { Destination } from '../../cli/output/results.ts';
+import { version } from '../../cli/package-info.ts';
+import { startProgress } from '../../cli/progress.ts';
+import type { Session } from '../../cli/session.ts';
+import { type AtlasRow, atlasCells, rowOf } from './atlas.ts';
+import { type atlasCommand, SEED } from './command.ts';
+import { atlasCsv, atlasFiles, atlasText } from './text.ts';
 
 export default async function atlas(session: Session, options: OptionsOf<typeof atlasCommand>): Promise<void> {
   const destination = await Destination.of(options, { owner: 'atlas' });

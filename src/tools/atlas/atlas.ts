@@ -7,9 +7,9 @@
  */
 
 import { sum } from 'd3-array';
-import { mean } from '../../run/statistics/statistics.js';
-import { BareCluster, type BareSettings } from './bare-cluster.js';
-import { ableToLead, connectedDigraphs, type Digraph, describeEdges, undirected } from './digraphs.js';
+import { mean } from '../../run/statistics/statistics.ts';
+import { BareCluster, type BareSettings } from './bare-cluster.ts';
+import { ableToLead, connectedDigraphs, type Digraph, describeEdges, undirected } from './digraphs.ts';
 
 /** The results of one graph with one setting. */
 export interface AtlasRow extends BareSettings {

@@ -1,9 +1,9 @@
-import { Simulator } from '../../engine/index.js';
-import { defaultRaftConfig } from '../../model/raft/config.js';
-import { MemoryStorage } from '../../model/raft/memory-storage.js';
-import { RawNode } from '../../model/raft/raw-node.js';
-import type { Entry, MemberId, Message } from '../../model/raft/types.js';
-import type { Digraph } from './digraphs.js';
+import { Simulator } from '../../engine/index.ts';
+import { defaultRaftConfig } from '../../model/raft/config.ts';
+import { MemoryStorage } from '../../model/raft/memory-storage.ts';
+import { RawNode } from '../../model/raft/raw-node.ts';
+import type { Entry, MemberId, Message } from '../../model/raft/types.ts';
+import type { Digraph } from './digraphs.ts';
 
 export interface BareSettings {
   readonly preVote: boolean;

@@ -1,6 +1,6 @@
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { formatOption, outOption, seedOption } from '../../cli/options.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { formatOption, outOption, seedOption } from '../../cli/options.ts';
 
 const SIZES = '3,4';
 const REPLICATIONS = 2;

@@ -6,14 +6,14 @@
  * member is *able* to lead if it exchanges messages with a majority. A run has *settled* if it ends with a stable leader.
  */
 
-import { manifestJson } from '../../cli/output/manifest.js';
-import { groupBy } from '../../engine/index.js';
-import { csvOf } from '../../report/csv.js';
-import { figureSvg } from '../../report/figures/figure.js';
-import { type Colors, colors, renderTable } from '../../report/table.js';
-import type { BarFigureSpec, FigureSpec } from '../../run/result.js';
-import { mean } from '../../run/statistics/statistics.js';
-import type { AtlasRow } from './atlas.js';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { groupBy } from '../../engine/index.ts';
+import { csvOf } from '../../report/csv.ts';
+import { figureSvg } from '../../report/figures/figure.ts';
+import { type Colors, colors, renderTable } from '../../report/table.ts';
+import type { BarFigureSpec, FigureSpec } from '../../run/result.ts';
+import { mean } from '../../run/statistics/statistics.ts';
+import type { AtlasRow } from './atlas.ts';
 
 /** `PreVote`, `CheckQuorum`, `both` or `neither`. */
 function settingName({ preVote, checkQuorum }: AtlasRow): string {

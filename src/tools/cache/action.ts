@@ -2,14 +2,14 @@
  * `etcdsim cache`: shows where the cache of results lies and how large it is, or clears it. The cache itself is in host/cache/.
  */
 
-import type { OptionsOf } from '../../cli/command.js';
-import { printStderr } from '../../cli/output/output.js';
-import { printResults } from '../../cli/output/results.js';
-import type { Session } from '../../cli/session.js';
-import { openCache } from '../../host/cache/cache.js';
-import { clear, usageOf } from '../../host/cache/store.js';
-import { counted, sizeText } from '../../words/number.js';
-import type { cacheCommand } from './command.js';
+import type { OptionsOf } from '../../cli/command.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { printResults } from '../../cli/output/results.ts';
+import type { Session } from '../../cli/session.ts';
+import { openCache } from '../../host/cache/cache.ts';
+import { clear, usageOf } from '../../host/cache/store.ts';
+import { counted, sizeText } from '../../words/number.ts';
+import type { cacheCommand } from './command.ts';
 
 export default async function showCache(
   _: Session,

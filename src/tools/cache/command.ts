@@ -1,6 +1,6 @@
 import { Argument } from '@commander-js/extra-typings';
-import { newCommand } from '../../cli/command.js';
-import { checkFormatOption } from '../../cli/options.js';
+import { newCommand } from '../../cli/command.ts';
+import { checkFormatOption } from '../../cli/options.ts';
 
 /** `etcdsim cache`: the results of earlier runs. */
 export const cacheCommand = () =>

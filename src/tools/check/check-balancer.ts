@@ -1,5 +1,5 @@
-import { inWorker } from './check-in-worker.js';
-import type { BalancerVerdicts, ContractOptions } from './contract/suite.js';
+import { inWorker } from './check-in-worker.ts';
+import type { BalancerVerdicts, ContractOptions } from './contract/suite.ts';
 
 /**
  * Checks a balancer plug-in against the rules that every balancer has to follow (contract/), in a worker thread.

@@ -3,10 +3,10 @@
  * the verdict of checking/history/.
  */
 
-import { EXIT } from '../../cli/failure.js';
-import { layoutColumns, print, printStderr, printText } from '../../cli/output/output.js';
-import type { Session } from '../../cli/session.js';
-import { inWorker } from './check-in-worker.js';
+import { EXIT } from '../../cli/failure.ts';
+import { layoutColumns, print, printStderr, printText } from '../../cli/output/output.ts';
+import type { Session } from '../../cli/session.ts';
+import { inWorker } from './check-in-worker.ts';
 
 export async function checkHistory(session: Session, path: string, format: 'table' | 'json'): Promise<void> {
   const { passed, text, hints } = await inWorker({ kind: 'history', path, format, columns: layoutColumns() }).catch(

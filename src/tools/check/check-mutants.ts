@@ -6,27 +6,27 @@
  * reports an equivalent change.
  */
 
-import { type Mutant, mutants } from '../../checking/mutants/index.js';
-import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, printStderr, printText, styleOf } from '../../cli/output/output.js';
-import { interruption, type Session } from '../../cli/session.js';
-import { nearest } from '../../engine/index.js';
-import { toJson } from '../../report/json.js';
-import { omissions } from '../../search/left-out.js';
-import { LEVEL_NAMES } from '../../search/levels.js';
-import type { SearchResult, Shrunk } from '../../search/search.js';
-import { type ClusterCheckOptions, planOf, refuseEmptyPass } from './check-cluster.js';
-import { searchInThreads } from './check-in-worker.js';
-import { killTable, killText, type MutantVerdict, slowText } from './check-text.js';
+import { type Mutant, mutants } from '../../checking/mutants/index.ts';
+import { EXIT, UsageError } from '../../cli/failure.ts';
+import { print, printStderr, printText, styleOf } from '../../cli/output/output.ts';
+import { interruption, type Session } from '../../cli/session.ts';
+import { nearest } from '../../engine/index.ts';
+import { toJson } from '../../report/json.ts';
+import { omissions } from '../../search/left-out.ts';
+import { LEVEL_NAMES } from '../../search/levels.ts';
+import type { SearchResult, Shrunk } from '../../search/search.ts';
+import { type ClusterCheckOptions, planOf, refuseEmptyPass } from './check-cluster.ts';
+import { searchInThreads } from './check-in-worker.ts';
+import { killTable, killText, type MutantVerdict, slowText } from './check-text.ts';
 import {
   type CounterexamplePaths,
   counterexampleText,
   printingIfUnsaved,
   writeCounterexample,
-} from './counterexample-files.js';
-import { failIfSlowCommand } from './fail-if-slow.js';
-import { mutantReport, violationReport } from './report.js';
-import { type SearchSpace, searchSpace } from './search-space.js';
+} from './counterexample-files.ts';
+import { failIfSlowCommand } from './fail-if-slow.ts';
+import { mutantReport, violationReport } from './report.ts';
+import { type SearchSpace, searchSpace } from './search-space.ts';
 
 /** The result of the search for one mutant. */
 interface MutantResult {

@@ -6,16 +6,16 @@
  * A *variant* is a user's plug-in that changes Raft's or etcd's behaviour.
  */
 
-import { type Invariant, ViolationError, violationText } from '../../checking/index.js';
-import { isCheckedAt, RECOVERS_IN_TIME } from '../../checking/properties.js';
-import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library/library-arguments.js';
-import { version } from '../../cli/package-info.js';
-import { optionProblems } from '../../engine/index.js';
-import { count, flag, isObject, list, text } from '../../engine/shape.js';
-import { description, PlugInUse, recognise } from '../../host/plug-ins/index.js';
-import type { Variant } from '../../model/etcd/variant.js';
-import { budgetOf } from '../../search/batches.js';
-import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
+import { type Invariant, ViolationError, violationText } from '../../checking/index.ts';
+import { isCheckedAt, RECOVERS_IN_TIME } from '../../checking/properties.ts';
+import { warnOfUnknownOptions, warnOnce, wrongFirstArgument } from '../../cli/library/library-arguments.ts';
+import { version } from '../../cli/package-info.ts';
+import { optionProblems } from '../../engine/index.ts';
+import { count, flag, isObject, list, text } from '../../engine/shape.ts';
+import { description, PlugInUse, recognise } from '../../host/plug-ins/index.ts';
+import type { Variant } from '../../model/etcd/variant.ts';
+import { budgetOf } from '../../search/batches.ts';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.ts';
 import {
   type Counterexample,
   counterexampleFrom,
@@ -23,16 +23,16 @@ import {
   mutantNamed,
   newCounterexample,
   replaySchedule,
-} from '../../search/counterexample.js';
-import { type Exploration, explore } from '../../search/explore.js';
-import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-out.js';
-import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
-import type { CheckSettings } from '../../search/members/schedule.js';
-import { type FixReport, judgeFix, NO_WIDE_SEARCH, replayUntilViolated } from '../../search/regression.js';
-import { counterexampleOf } from '../../search/search.js';
-import { type SlowRecoveries, slowRunText, slowSearchText } from '../../search/slow-recovery.js';
-import type { WithPlugIns } from '../../search/with-plug-ins.js';
-import { CORE_IS_NEVER_SLOW } from './fail-if-slow.js';
+} from '../../search/counterexample.ts';
+import { type Exploration, explore } from '../../search/explore.ts';
+import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-out.ts';
+import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.ts';
+import type { CheckSettings } from '../../search/members/schedule.ts';
+import { type FixReport, judgeFix, NO_WIDE_SEARCH, replayUntilViolated } from '../../search/regression.ts';
+import { counterexampleOf } from '../../search/search.ts';
+import { type SlowRecoveries, slowRunText, slowSearchText } from '../../search/slow-recovery.ts';
+import type { WithPlugIns } from '../../search/with-plug-ins.ts';
+import { CORE_IS_NEVER_SLOW } from './fail-if-slow.ts';
 import {
   balancerShape,
   chosenFaults,
@@ -40,8 +40,8 @@ import {
   knownSettings,
   memberSettingFor,
   readSettings,
-} from './library-settings.js';
-import { waivedProperties } from './waivers.js';
+} from './library-settings.ts';
+import { waivedProperties } from './waivers.ts';
 
 /** What to check; default: etcd, against the built-in properties. All runs share these objects. */
 export interface SafetySubject {

@@ -6,19 +6,19 @@
  * on.
  */
 
-import { jobHandler } from '../../host/jobs/job.js';
-import { PlugInCode, PlugInError } from '../../host/plug-ins/index.js';
-import type { PickerPolicy } from '../../model/client/index.js';
-import type { RaftLibrary } from '../../search/core/comparison/compare.js';
-import { runBatch } from '../../search/explore.js';
-import { counterexampleOf, type SearchPlan } from '../../search/search.js';
-import { withPlugInFiles } from '../../search/with-plug-ins.js';
-import type { CheckJob, CheckResults } from './check-in-worker.js';
-import { replayAndConfirm } from './confirm.js';
-import { checkFreshPolicies } from './contract/suite.js';
-import { mutantNamed } from './index.js';
-import { judgeHistoryAt } from './judge-history.js';
-import { withRaftProgram } from './raft-program.js';
+import { jobHandler } from '../../host/jobs/job.ts';
+import { PlugInCode, PlugInError } from '../../host/plug-ins/index.ts';
+import type { PickerPolicy } from '../../model/client/index.ts';
+import type { RaftLibrary } from '../../search/core/comparison/compare.ts';
+import { runBatch } from '../../search/explore.ts';
+import { counterexampleOf, type SearchPlan } from '../../search/search.ts';
+import { withPlugInFiles } from '../../search/with-plug-ins.ts';
+import type { CheckJob, CheckResults } from './check-in-worker.ts';
+import { replayAndConfirm } from './confirm.ts';
+import { checkFreshPolicies } from './contract/suite.ts';
+import { mutantNamed } from './index.ts';
+import { judgeHistoryAt } from './judge-history.ts';
+import { withRaftProgram } from './raft-program.ts';
 
 /** A thread serves one executor, so all its searches have the same plug-ins. Their files are read once. */
 let code: PlugInCode | undefined;

@@ -1,7 +1,7 @@
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { PRIVILEGES_WARNING } from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { PRIVILEGES_WARNING } from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /** `etcdsim replay FILE`: runs a counterexample again. */
 export const replayCommand = () =>

@@ -6,17 +6,17 @@
  * - `--without` switches off a precaution: a workaround for a bug in that library.
  */
 
-import { LOG_RECOVERY } from '../../checking/log-recovery.js';
-import { ONE_UNCOMMITTED_CHANGE, stableLeaderProperties } from '../../checking/properties.js';
-import { UsageError } from '../../cli/failure.js';
-import { nearest } from '../../engine/index.js';
-import { featureSetBy, isOptIn } from '../../search/core/features.js';
-import { PRECAUTION_NAMES, type PrecautionName } from '../../search/core/precautions.js';
-import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../search/core/random-cluster.js';
-import { whyNotCore } from '../../search/left-out.js';
-import type { SearchPlan } from '../../search/search.js';
-import { withRaftProgram } from './raft-program.js';
-import type { SearchSpace } from './search-space.js';
+import { LOG_RECOVERY } from '../../checking/log-recovery.ts';
+import { ONE_UNCOMMITTED_CHANGE, stableLeaderProperties } from '../../checking/properties.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { nearest } from '../../engine/index.ts';
+import { featureSetBy, isOptIn } from '../../search/core/features.ts';
+import { PRECAUTION_NAMES, type PrecautionName } from '../../search/core/precautions.ts';
+import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../search/core/random-cluster.ts';
+import { whyNotCore } from '../../search/left-out.ts';
+import type { SearchPlan } from '../../search/search.ts';
+import { withRaftProgram } from './raft-program.ts';
+import type { SearchSpace } from './search-space.ts';
 
 /** What the options ask of a search of the core alone. */
 export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'safetyOnly' | 'without' | 'lacks'> {

@@ -1,12 +1,12 @@
 /* Stores and prints a *counterexample*: the shrunk steps with which `etcdsim check` has violated a property. */
 
-import { replaceResults } from '../../cli/output/out-folder/replace-results.js';
-import { printStderr } from '../../cli/output/output.js';
-import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
-import { counterexampleLines } from '../../search/counterexample.js';
-import { shellWord } from '../../words/shell.js';
-import type { LibraryOptions } from './core-only.js';
-import type { Counterexample, ReplayedRun } from './index.js';
+import { replaceResults } from '../../cli/output/out-folder/replace-results.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.ts';
+import { counterexampleLines } from '../../search/counterexample.ts';
+import { shellWord } from '../../words/shell.ts';
+import type { LibraryOptions } from './core-only.ts';
+import type { Counterexample, ReplayedRun } from './index.ts';
 
 /** Where counterexamples go without `--out`. */
 export const COUNTEREXAMPLE_FOLDER = 'counterexamples';
@@ -29,8 +29,8 @@ export async function writeCounterexample(
   run: ReplayedRun,
 ): Promise<CounterexamplePaths> {
   const [{ toJson }, { mermaidText, shivizLog, spaceTimeSvg }] = await Promise.all([
-    import('../../report/json.js'),
-    import('./space-time.js'),
+    import('../../report/json.ts'),
+    import('./space-time.ts'),
   ]);
   const files = {
     [`${name}.json`]: toJson(counterexample),

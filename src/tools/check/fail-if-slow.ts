@@ -4,10 +4,10 @@
  * violation of Recovers In Time. This file says where the option does not apply, and writes the command that the notice recommends.
  */
 
-import { RECOVERS_IN_TIME, waiverName } from '../../checking/properties.js';
-import { UsageError } from '../../cli/failure.js';
-import { shellWord } from '../../words/shell.js';
-import type { SearchInput } from './search-space.js';
+import { RECOVERS_IN_TIME, waiverName } from '../../checking/properties.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { shellWord } from '../../words/shell.ts';
+import type { SearchInput } from './search-space.ts';
 
 /** Why the option means nothing for a run of Raft alone. */
 export const CORE_IS_NEVER_SLOW = 'a run of the Raft core already fails if it misses a limit of liveness';

@@ -3,10 +3,10 @@
  * `etcdsim-raft 3 {"name": "my-raft 0.1", "lacks": ["PreVote"]}`. driver/raft/README.md describes it.
  */
 
-import { fitting, list, object, type Shaped, words } from '../../engine/shape.js';
-import { NAMING_PROTOCOL, PROTOCOL } from '../../search/core/comparison/protocol.js';
-import { FEATURE_NAMES, type FeatureName, isOptIn, OPT_IN_FEATURES } from '../../search/core/features.js';
-import { jsonProblem } from '../../words/json-problem.js';
+import { fitting, list, object, type Shaped, words } from '../../engine/shape.ts';
+import { NAMING_PROTOCOL, PROTOCOL } from '../../search/core/comparison/protocol.ts';
+import { FEATURE_NAMES, type FeatureName, isOptIn, OPT_IN_FEATURES } from '../../search/core/features.ts';
+import { jsonProblem } from '../../words/json-problem.ts';
 
 export interface Greeting {
   readonly protocol: number;

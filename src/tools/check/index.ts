@@ -5,6 +5,6 @@ export {
   type ReplayedRun,
   readCounterexample,
   replaySchedule,
-} from '../../search/counterexample.js';
-export { runSchedule } from '../../search/members/run.js';
-export type { Schedule } from '../../search/members/schedule.js';
+} from '../../search/counterexample.ts';
+export { runSchedule } from '../../search/members/run.ts';
+export type { Schedule } from '../../search/members/schedule.ts';

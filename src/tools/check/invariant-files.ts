@@ -1,13 +1,13 @@
 /* Finds the user's own invariants for `etcdsim replay`. A counterexample from a test names no files, so `--invariant` has to. */
 
 import { existsSync } from 'node:fs';
-import { builtInProperties } from '../../checking/properties.js';
-import { UsageError } from '../../cli/failure.js';
-import { printStderr } from '../../cli/output/output.js';
-import { loadPlugInsOfKind } from '../../cli/scenario-plug-ins.js';
-import { describePlugIns } from '../../host/jobs/describe.js';
-import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
-import type { Counterexample } from './index.js';
+import { builtInProperties } from '../../checking/properties.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { loadPlugInsOfKind } from '../../cli/scenario-plug-ins.ts';
+import { describePlugIns } from '../../host/jobs/describe.ts';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.ts';
+import type { Counterexample } from './index.ts';
 
 /**
  * Adds invariants to a counterexample's plug-ins. Each replaces a recorded one with the same name.

@@ -12,11 +12,11 @@ import {
   readHistory,
   readRobustnessReport,
   violationText,
-} from '../../checking/index.js';
-import { UsageError } from '../../cli/failure.js';
-import { readTextFile } from '../../host/files/text-file.js';
-import { toJson } from '../../report/json.js';
-import { countedInDigits } from '../../words/number.js';
+} from '../../checking/index.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { readTextFile } from '../../host/files/text-file.ts';
+import { toJson } from '../../report/json.ts';
+import { countedInDigits } from '../../words/number.ts';
 
 /** The number of violations to print, since one bug often violates a property in every watch. The JSON has all violations. */
 const MAX_VIOLATIONS = 3;

@@ -5,17 +5,17 @@
  * and not an error, since tests that passed it have always run. The search has two *levels*: complete etcd members, and Raft alone (the *core*).
  */
 
-import type { CheckLevel } from '../../checking/index.js';
-import { warnOnce } from '../../cli/library/library-arguments.js';
-import { nearest } from '../../engine/index.js';
-import { isObject } from '../../engine/shape.js';
-import { describe } from '../../host/plug-ins/arguments.js';
-import { balancers } from '../../model/client/balancers/index.js';
-import { coreSettingsShape } from '../../search/core/schedule.js';
-import { CHECKED_FAULTS, UNCHECKED_FAULTS } from '../../search/members/drawn-faults.js';
-import { PLAIN_SETTINGS, settingsShape } from '../../search/members/schedule.js';
-import { shortTimeoutWarnings } from '../../search/members/timeouts.js';
-import { CORE_SETTINGS, MEMBER_SETTINGS, type SettingDescription } from './setting-names.js';
+import type { CheckLevel } from '../../checking/index.ts';
+import { warnOnce } from '../../cli/library/library-arguments.ts';
+import { nearest } from '../../engine/index.ts';
+import { isObject } from '../../engine/shape.ts';
+import { describe } from '../../host/plug-ins/arguments.ts';
+import { balancers } from '../../model/client/balancers/index.ts';
+import { coreSettingsShape } from '../../search/core/schedule.ts';
+import { CHECKED_FAULTS, UNCHECKED_FAULTS } from '../../search/members/drawn-faults.ts';
+import { PLAIN_SETTINGS, settingsShape } from '../../search/members/schedule.ts';
+import { shortTimeoutWarnings } from '../../search/members/timeouts.ts';
+import { CORE_SETTINGS, MEMBER_SETTINGS, type SettingDescription } from './setting-names.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 

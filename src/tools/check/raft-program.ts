@@ -10,13 +10,13 @@
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import type { CallLog } from '../../search/core/comparison/call-log.js';
-import { MalformedAnswer } from '../../search/core/comparison/codec.js';
-import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../search/core/comparison/compare.js';
-import { NAMING_PROTOCOL } from '../../search/core/comparison/protocol.js';
-import type { FeatureName } from '../../search/core/features.js';
-import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
-import { parseGreeting } from './greeting.js';
+import type { CallLog } from '../../search/core/comparison/call-log.ts';
+import { MalformedAnswer } from '../../search/core/comparison/codec.ts';
+import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../search/core/comparison/compare.ts';
+import { NAMING_PROTOCOL } from '../../search/core/comparison/protocol.ts';
+import type { FeatureName } from '../../search/core/features.ts';
+import { BlockingPipes, PipeClosed } from './blocking-pipes.ts';
+import { parseGreeting } from './greeting.ts';
 
 /** The timeout of a read. It is generous, since a run takes milliseconds. */
 const READ_TIMEOUT_MS = 20_000;

@@ -1,13 +1,13 @@
 /* What `etcdsim replay` says below a run: how the run compares with the recorded counterexample, and what a pass covers. */
 
-import { isAboutLiveness, RECOVERS_IN_TIME } from '../../checking/properties.js';
-import { version } from '../../cli/package-info.js';
-import { type Counterexample, counterexampleLines } from '../../search/counterexample.js';
-import { LEVELS, levelOf } from '../../search/levels.js';
-import { type FixReport, NO_WIDE_SEARCH, REPLAYED_SEEDS, shortSearchText } from '../../search/regression.js';
-import { shellWord } from '../../words/shell.js';
-import type { ConfirmedRun } from './confirm.js';
-import type { LibraryOptions } from './core-only.js';
+import { isAboutLiveness, RECOVERS_IN_TIME } from '../../checking/properties.ts';
+import { version } from '../../cli/package-info.ts';
+import { type Counterexample, counterexampleLines } from '../../search/counterexample.ts';
+import { LEVELS, levelOf } from '../../search/levels.ts';
+import { type FixReport, NO_WIDE_SEARCH, REPLAYED_SEEDS, shortSearchText } from '../../search/regression.ts';
+import { shellWord } from '../../words/shell.ts';
+import type { ConfirmedRun } from './confirm.ts';
+import type { LibraryOptions } from './core-only.ts';
 
 /** Says whether the run's violation is the recorded one. If it is not, the recorded one is shown, since the run does not show it. */
 export function comparisonLines(

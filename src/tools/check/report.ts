@@ -3,14 +3,14 @@
  * the browser.
  */
 
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { RunList } from '../../explain/report/run-list.js';
-import { violationSection } from '../../explain/report/violation-section.js';
-import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
-import { capital, listed } from '../../words/list.js';
-import { coverageTable, type Pass, searchedText } from './check-text.js';
-import type { Counterexample, ReplayedRun } from './index.js';
-import { spaceTimeSvg } from './space-time.js';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import { violationSection } from '../../explain/report/violation-section.ts';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.ts';
+import { capital, listed } from '../../words/list.ts';
+import { coverageTable, type Pass, searchedText } from './check-text.ts';
+import type { Counterexample, ReplayedRun } from './index.ts';
+import { spaceTimeSvg } from './space-time.ts';
 
 /** The report of a violation. If the browser cannot replay it, the report has the sequence diagram of `run` instead. */
 export function violationReport(counterexample: Counterexample, run: ReplayedRun): ReportOfCommand {

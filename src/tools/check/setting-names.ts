@@ -3,8 +3,8 @@
  * the warnings about unknown names come from here. The search has two *levels*: complete etcd members, and Raft alone (the *core*).
  */
 
-import type { CoreSettings } from '../../search/core/schedule.js';
-import type { CheckSettings } from '../../search/members/schedule.js';
+import type { CoreSettings } from '../../search/core/schedule.ts';
+import type { CheckSettings } from '../../search/members/schedule.ts';
 
 export interface SettingDescription {
   readonly meaning: string;

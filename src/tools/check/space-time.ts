@@ -6,12 +6,12 @@
  * pixels.
  */
 
-import { violationLines } from '../../checking/violation-lines.js';
-import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/figures/colors.js';
-import { escapeXml, textWidth, wrapText } from '../../report/figures/figure-frame.js';
-import { overviewOf, withoutIdleStretches } from '../../search/diagram-folding.js';
-import type { DiagramRow, LifelineState } from '../../search/diagram-rows.js';
-import type { ReplayedRun } from './index.js';
+import { violationLines } from '../../checking/violation-lines.ts';
+import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/figures/colors.ts';
+import { escapeXml, textWidth, wrapText } from '../../report/figures/figure-frame.ts';
+import { overviewOf, withoutIdleStretches } from '../../search/diagram-folding.ts';
+import type { DiagramRow, LifelineState } from '../../search/diagram-rows.ts';
+import type { ReplayedRun } from './index.ts';
 
 const ROW_HEIGHT = 18;
 /** The height of the mark for rows that are left out. */

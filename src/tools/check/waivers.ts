@@ -9,10 +9,10 @@ import {
   builtInProperties,
   checkedProperties,
   waiverName,
-} from '../../checking/properties.js';
-import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
-import { UsageError } from '../../cli/failure.js';
-import { nearest } from '../../engine/index.js';
+} from '../../checking/properties.ts';
+import { LEADER_STEPS_DOWN } from '../../checking/step-down.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { nearest } from '../../engine/index.ts';
 
 /** For some properties, a stricter one that cannot hold without it. Waiving the first waives the second too. */
 const STRICTER_FORMS: ReadonlyMap<string, string> = new Map([

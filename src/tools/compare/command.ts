@@ -4,10 +4,10 @@
  */
 
 import { Option } from '@commander-js/extra-typings';
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { chosenFailures, failureRateOption } from '../../cli/failure-choice.js';
-import { metricsOption } from '../../cli/metric-choice.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { chosenFailures, failureRateOption } from '../../cli/failure-choice.ts';
+import { metricsOption } from '../../cli/metric-choice.ts';
 import {
   expectOption,
   faultOption,
@@ -24,8 +24,8 @@ import {
   varyOption,
   whereOption,
   workloadOption,
-} from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+} from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /** The metrics that are compared by default. */
 export const METRICS = [

@@ -6,21 +6,21 @@
  * down to latency, and the worst class that differs decides. A `Pair` is the difference between two designs in one metric.
  */
 
-import { drills } from '../../analysis/drills/index.js';
-import { type Assertion, drillNameOf } from '../../analysis/judging/assertions.js';
-import { outcomeOf } from '../../analysis/judging/comparison.js';
-import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../analysis/judging/conclusion.js';
-import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../analysis/judging/harm.js';
-import { meaningOf } from '../../analysis/judging/metric-meaning.js';
-import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.js';
-import { withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.js';
-import { pairedDifferences } from '../../analysis/sweep/paired-differences.js';
-import { groupBy } from '../../engine/index.js';
-import { isChangedByFailures, successfulMean } from '../../explain/report/successful-latency.js';
-import type { CaseRuns } from '../../host/jobs/study.js';
-import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
-import { GOALS, hasLowerBound, isSecondaryIn } from '../../run/measuring/metrics.js';
-import type { Design } from './designs.js';
+import { drills } from '../../analysis/drills/index.ts';
+import { type Assertion, drillNameOf } from '../../analysis/judging/assertions.ts';
+import { outcomeOf } from '../../analysis/judging/comparison.ts';
+import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../analysis/judging/conclusion.ts';
+import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../analysis/judging/harm.ts';
+import { meaningOf } from '../../analysis/judging/metric-meaning.ts';
+import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.ts';
+import { withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.ts';
+import { pairedDifferences } from '../../analysis/sweep/paired-differences.ts';
+import { groupBy } from '../../engine/index.ts';
+import { isChangedByFailures, successfulMean } from '../../explain/report/successful-latency.ts';
+import type { CaseRuns } from '../../host/jobs/study.ts';
+import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.ts';
+import { GOALS, hasLowerBound, isSecondaryIn } from '../../run/measuring/metrics.ts';
+import type { Design } from './designs.ts';
 
 /** The axis of the results, whose values are the names of the designs. */
 export const DESIGN = 'design';

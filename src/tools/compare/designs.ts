@@ -5,17 +5,17 @@
  * the values of its *axes* (the settings that it varies).
  */
 
-import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.js';
-import { UsageError } from '../../cli/failure.js';
-import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
-import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/sweep/axis-words.js';
-import type { SimulationJob } from '../../host/jobs/simulate.js';
-import { type Cell, shortNames, valueNames } from '../../report/cells.js';
-import type { Document } from '../../scenario/change.js';
-import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
-import { optionAt } from '../../scenario/option-at.js';
-import { formatPath, type KeyPath, parsePath } from '../../scenario/path.js';
-import { BALANCER_AXIS } from './command.js';
+import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.ts';
+import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/sweep/axis-words.ts';
+import type { SimulationJob } from '../../host/jobs/simulate.ts';
+import { type Cell, shortNames, valueNames } from '../../report/cells.ts';
+import type { Document } from '../../scenario/change.ts';
+import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.ts';
+import { optionAt } from '../../scenario/option-at.ts';
+import { formatPath, type KeyPath, parsePath } from '../../scenario/path.ts';
+import { BALANCER_AXIS } from './command.ts';
 
 export interface Loaded {
   readonly source: ScenarioSource;

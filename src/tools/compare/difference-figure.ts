@@ -7,20 +7,20 @@
  */
 
 import { max } from 'd3-array';
-import { isIncomparable } from '../../analysis/judging/harm.js';
-import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
-import { groupBy } from '../../engine/index.js';
-import { boundSign, hasMissedFault, whyIncomparable } from '../../explain/sweep/comparison-words.js';
-import { cellLabel } from '../../explain/sweep/difference-text.js';
-import { readableLabels } from '../../report/cells.js';
-import { type Axis, rowAxis, TICK_FONT, valueAxis } from '../../report/figures/axis.js';
-import { drawChart, type Panel, type Plot } from '../../report/figures/chart.js';
-import { COLORS } from '../../report/figures/colors.js';
-import { SOFT, textAt, textWidth } from '../../report/figures/figure-frame.js';
-import { circleAt, pointKey } from '../../report/figures/marks.js';
-import { pageSheet, WIDTH } from '../../report/figures/plot-frame.js';
-import { whisker } from '../../report/figures/whisker.js';
-import type { DifferenceRow } from '../../run/result.js';
+import { isIncomparable } from '../../analysis/judging/harm.ts';
+import { isSignificant } from '../../analysis/statistics/many-comparisons.ts';
+import { groupBy } from '../../engine/index.ts';
+import { boundSign, hasMissedFault, whyIncomparable } from '../../explain/sweep/comparison-words.ts';
+import { cellLabel } from '../../explain/sweep/difference-text.ts';
+import { readableLabels } from '../../report/cells.ts';
+import { type Axis, rowAxis, TICK_FONT, valueAxis } from '../../report/figures/axis.ts';
+import { drawChart, type Panel, type Plot } from '../../report/figures/chart.ts';
+import { COLORS } from '../../report/figures/colors.ts';
+import { SOFT, textAt, textWidth } from '../../report/figures/figure-frame.ts';
+import { circleAt, pointKey } from '../../report/figures/marks.ts';
+import { pageSheet, WIDTH } from '../../report/figures/plot-frame.ts';
+import { whisker } from '../../report/figures/whisker.ts';
+import type { DifferenceRow } from '../../run/result.ts';
 
 const PANEL_WIDTH = 290;
 const MAX_COLUMNS = 5;

@@ -7,21 +7,21 @@
  */
 
 import { max, range } from 'd3-array';
-import { isIncomparable } from '../../analysis/judging/harm.js';
-import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
-import { groupBy } from '../../engine/index.js';
-import { boundSign, hasMissedFault, whyIncomparable } from '../../explain/sweep/comparison-words.js';
-import { cellLabel } from '../../explain/sweep/difference-text.js';
-import { readableLabels } from '../../report/cells.js';
-import { type Axis, columnAxis, rowAxis } from '../../report/figures/axis.js';
-import { drawChart, type Panel, type Plot } from '../../report/figures/chart.js';
-import { COLORS } from '../../report/figures/colors.js';
-import { CARD, FILL, GRID, INK, lineAt, SOFT, textAt, textWidth } from '../../report/figures/figure-frame.js';
-import { rectangleAt } from '../../report/figures/marks.js';
-import { pageSheet, WIDTH } from '../../report/figures/plot-frame.js';
-import { STAR_NOTE } from '../../report/numbers.js';
-import type { DifferenceRow } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
+import { isIncomparable } from '../../analysis/judging/harm.ts';
+import { isSignificant } from '../../analysis/statistics/many-comparisons.ts';
+import { groupBy } from '../../engine/index.ts';
+import { boundSign, hasMissedFault, whyIncomparable } from '../../explain/sweep/comparison-words.ts';
+import { cellLabel } from '../../explain/sweep/difference-text.ts';
+import { readableLabels } from '../../report/cells.ts';
+import { type Axis, columnAxis, rowAxis } from '../../report/figures/axis.ts';
+import { drawChart, type Panel, type Plot } from '../../report/figures/chart.ts';
+import { COLORS } from '../../report/figures/colors.ts';
+import { CARD, FILL, GRID, INK, lineAt, SOFT, textAt, textWidth } from '../../report/figures/figure-frame.ts';
+import { rectangleAt } from '../../report/figures/marks.ts';
+import { pageSheet, WIDTH } from '../../report/figures/plot-frame.ts';
+import { STAR_NOTE } from '../../report/numbers.ts';
+import type { DifferenceRow } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
 
 const BOX = { width: 46, height: 17 } as const;
 /** Number of cells side by side; further cells go into the next panel. */

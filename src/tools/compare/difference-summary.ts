@@ -3,13 +3,13 @@
  * with one combination of its other varied settings.
  */
 
-import { isSignificant } from '../../analysis/statistics/many-comparisons.js';
-import { hasMissedFault } from '../../explain/sweep/comparison-words.js';
-import { ADJUSTED_INTERVALS_NOTE, type ComparedWith, cellLabel } from '../../explain/sweep/difference-text.js';
-import { readableLabel } from '../../report/cells.js';
-import { markdownTable, markdownText } from '../../report/markdown.js';
-import { boundText, significantDigitsText } from '../../report/numbers.js';
-import type { DifferenceRow, LeastRow } from '../../run/result.js';
+import { isSignificant } from '../../analysis/statistics/many-comparisons.ts';
+import { hasMissedFault } from '../../explain/sweep/comparison-words.ts';
+import { ADJUSTED_INTERVALS_NOTE, type ComparedWith, cellLabel } from '../../explain/sweep/difference-text.ts';
+import { readableLabel } from '../../report/cells.ts';
+import { markdownTable, markdownText } from '../../report/markdown.ts';
+import { boundText, significantDigitsText } from '../../report/numbers.ts';
+import type { DifferenceRow, LeastRow } from '../../run/result.ts';
 
 /** The maximum number of tied values that the table names. The rest are counted. */
 const MAX_NAMES = 4;

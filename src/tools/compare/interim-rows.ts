@@ -1,13 +1,13 @@
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { LATENCIES } from '../../analysis/judging/harm.js';
-import { estimateOf } from '../../analysis/statistics/estimate.js';
-import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
-import { axisLabel } from '../../report/cells.js';
-import { boundText } from '../../report/numbers.js';
-import { isOfDrill, isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
-import type { RunResult } from '../../run/result.js';
-import type { SweepAxis } from '../../scenario/index.js';
-import { counted } from '../../words/number.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { LATENCIES } from '../../analysis/judging/harm.ts';
+import { estimateOf } from '../../analysis/statistics/estimate.ts';
+import { amountText, metricPhrase } from '../../explain/report/metric-words.ts';
+import { axisLabel } from '../../report/cells.ts';
+import { boundText } from '../../report/numbers.ts';
+import { isOfDrill, isOfFamily, parseMetric } from '../../run/measuring/metric-key.ts';
+import type { RunResult } from '../../run/result.ts';
+import type { SweepAxis } from '../../scenario/index.ts';
+import { counted } from '../../words/number.ts';
 
 type Run = Pick<RunResult, 'metrics'>;
 

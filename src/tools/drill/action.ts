@@ -6,35 +6,35 @@
  * report.ts and figures.ts present it.
  */
 
-import { drills, drillsNamed, prepareForDrills } from '../../analysis/drills/index.js';
+import { drills, drillsNamed, prepareForDrills } from '../../analysis/drills/index.ts';
 import {
   assertionsOf,
   checkAssertions,
   checkJunit,
   conclude,
   withAssertions,
-} from '../../cli/assertions/assertions.js';
-import { addDrillRepetition, drillScope, runsToJudge } from '../../cli/assertions/drill-assertions.js';
-import type { OptionsOf } from '../../cli/command.js';
-import { checkRates, withDowntime } from '../../cli/downtime.js';
-import { settingsOf } from '../../cli/options.js';
-import { manifestJson } from '../../cli/output/manifest.js';
-import { printStderr } from '../../cli/output/output.js';
-import { filesFor } from '../../cli/output/report-file.js';
-import { Destination } from '../../cli/output/results.js';
-import { version } from '../../cli/package-info.js';
-import { jobOf, loadScenario, readScenario } from '../../cli/scenario-file.js';
-import { interruption, type Session } from '../../cli/session.js';
-import { withStudy } from '../../cli/study.js';
-import { sectionsText } from '../../explain/report/section-text.js';
-import { drillNotesOf, firstReplications } from '../../host/jobs/study.js';
-import { figureSvg, paperSvg } from '../../report/figures/figure.js';
-import { toJson } from '../../report/json.js';
-import { colors } from '../../report/table.js';
-import type { drillCommand } from './command.js';
-import { drillFigure, drillPaperFigure } from './figures.js';
-import { drillReport } from './report.js';
-import { drillCsv, summaryOf } from './summary.js';
+} from '../../cli/assertions/assertions.ts';
+import { addDrillRepetition, drillScope, runsToJudge } from '../../cli/assertions/drill-assertions.ts';
+import type { OptionsOf } from '../../cli/command.ts';
+import { checkRates, withDowntime } from '../../cli/downtime.ts';
+import { settingsOf } from '../../cli/options.ts';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { filesFor } from '../../cli/output/report-file.ts';
+import { Destination } from '../../cli/output/results.ts';
+import { version } from '../../cli/package-info.ts';
+import { jobOf, loadScenario, readScenario } from '../../cli/scenario-file.ts';
+import { interruption, type Session } from '../../cli/session.ts';
+import { withStudy } from '../../cli/study.ts';
+import { sectionsText } from '../../explain/report/section-text.ts';
+import { drillNotesOf, firstReplications } from '../../host/jobs/study.ts';
+import { figureSvg, paperSvg } from '../../report/figures/figure.ts';
+import { toJson } from '../../report/json.ts';
+import { colors } from '../../report/table.ts';
+import type { drillCommand } from './command.ts';
+import { drillFigure, drillPaperFigure } from './figures.ts';
+import { drillReport } from './report.ts';
+import { drillCsv, summaryOf } from './summary.ts';
 
 /** Runs a scenario under each drill (a standard failure, such as a leader crash), and reports the impact on clients. */
 export default async function drill(

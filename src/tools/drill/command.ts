@@ -1,7 +1,7 @@
-import { drills } from '../../analysis/drills/drills.js';
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { chosenFailures, failureRateOption } from '../../cli/failure-choice.js';
+import { drills } from '../../analysis/drills/drills.ts';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { chosenFailures, failureRateOption } from '../../cli/failure-choice.ts';
 import {
   expectOption,
   formatOption,
@@ -11,8 +11,8 @@ import {
   seedOption,
   setOption,
   variantOption,
-} from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+} from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /** Default number of runs per failure. */
 const REPLICATIONS = 5;

@@ -6,10 +6,10 @@
  */
 
 import { sum } from 'd3-array';
-import type { Counts } from '../../analysis/drills/index.js';
-import type { DrillOutput, DrillRow } from '../../host/jobs/study.js';
-import type { BandFigureSpec } from '../../report/figures/band-figure.js';
-import type { RankFigureSpec, RankPanel } from '../../report/figures/rank-figure.js';
+import type { Counts } from '../../analysis/drills/index.ts';
+import type { DrillOutput, DrillRow } from '../../host/jobs/study.ts';
+import type { BandFigureSpec } from '../../report/figures/band-figure.ts';
+import type { RankFigureSpec, RankPanel } from '../../report/figures/rank-figure.ts';
 import {
   type DrillSummary,
   isMedianLowerBound,
@@ -17,7 +17,7 @@ import {
   type MetricSummary,
   secondsDigits,
   summaryOf,
-} from './summary.js';
+} from './summary.ts';
 
 const TITLE = 'Outcome of requests, by the time at which they were sent';
 const SUBTITLE =

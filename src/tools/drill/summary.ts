@@ -5,14 +5,14 @@
  * run did, or if the run is *thin*: it sent too few writes to measure an outage. The summary's field names are printed as JSON.
  */
 
-import type { DrillImpact, DrillResult } from '../../analysis/drills/index.js';
-import type { Estimate } from '../../analysis/statistics/estimate.js';
-import type { DrillRow } from '../../host/jobs/study.js';
-import { csvOf } from '../../report/csv.js';
-import { isNoticeablyHigher, type SharedChange, sharedLastingChange } from '../../run/impact/lasting-change.js';
-import type { StuckClient } from '../../run/measuring/availability.js';
-import { confidenceInterval, median } from '../../run/statistics/statistics.js';
-import { durationText } from '../../words/duration.js';
+import type { DrillImpact, DrillResult } from '../../analysis/drills/index.ts';
+import type { Estimate } from '../../analysis/statistics/estimate.ts';
+import type { DrillRow } from '../../host/jobs/study.ts';
+import { csvOf } from '../../report/csv.ts';
+import { isNoticeablyHigher, type SharedChange, sharedLastingChange } from '../../run/impact/lasting-change.ts';
+import type { StuckClient } from '../../run/measuring/availability.ts';
+import { confidenceInterval, median } from '../../run/statistics/statistics.ts';
+import { durationText } from '../../words/duration.ts';
 
 /** One metric over all replications. `least` and `most` are its minimum and maximum. */
 export interface MetricSummary extends Estimate {

@@ -6,17 +6,17 @@
  * counters over a few seconds.
  */
 
-import type { OptionsOf } from '../../cli/command.js';
-import { endAtOnce } from '../../cli/failure.js';
-import { manifestJson } from '../../cli/output/manifest.js';
-import { print, printText } from '../../cli/output/output.js';
-import { OutFolder } from '../../cli/output/results.js';
-import { version } from '../../cli/package-info.js';
-import type { Session } from '../../cli/session.js';
-import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
-import { countedInDigits } from '../../words/number.js';
-import type { dataSetCommand } from './command-dataset.js';
-import { makeDataSet } from './data-set.js';
+import type { OptionsOf } from '../../cli/command.ts';
+import { endAtOnce } from '../../cli/failure.ts';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { print, printText } from '../../cli/output/output.ts';
+import { OutFolder } from '../../cli/output/results.ts';
+import { version } from '../../cli/package-info.ts';
+import type { Session } from '../../cli/session.ts';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.ts';
+import { countedInDigits } from '../../words/number.ts';
+import type { dataSetCommand } from './command-dataset.ts';
+import { makeDataSet } from './data-set.ts';
 
 export default async function makeDataSetFiles(
   session: Session,

@@ -8,27 +8,27 @@
 
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { OptionsOf } from '../../cli/command.js';
-import { UsageError } from '../../cli/failure.js';
-import { manifestJson } from '../../cli/output/manifest.js';
-import { printStderr } from '../../cli/output/output.js';
-import { Destination } from '../../cli/output/results.js';
-import { PACKAGE_ROOT, version } from '../../cli/package-info.js';
-import type { Session } from '../../cli/session.js';
-import { Streams } from '../../engine/index.js';
-import { loadModel } from '../../host/files/models.js';
-import { readTextFile, UnreadableFile } from '../../host/files/text-file.js';
-import type { Classifier } from '../../model/forecast/classifier.js';
-import { nearestNeighbour } from '../../model/forecast/nearest-neighbour.js';
-import { readModel } from '../../model/forecast/read-model.js';
-import { thresholdRule } from '../../model/forecast/threshold-rule.js';
-import type { Colors } from '../../report/table.js';
-import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
-import { listed } from '../../words/list.js';
-import type { evaluateCommand } from './command-evaluate.js';
-import { MODEL_KINDS } from './command-train.js';
-import { confusionSvg } from './confusion-figure.js';
-import { makeDataSet } from './data-set.js';
+import type { OptionsOf } from '../../cli/command.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { Destination } from '../../cli/output/results.ts';
+import { PACKAGE_ROOT, version } from '../../cli/package-info.ts';
+import type { Session } from '../../cli/session.ts';
+import { Streams } from '../../engine/index.ts';
+import { loadModel } from '../../host/files/models.ts';
+import { readTextFile, UnreadableFile } from '../../host/files/text-file.ts';
+import type { Classifier } from '../../model/forecast/classifier.ts';
+import { nearestNeighbour } from '../../model/forecast/nearest-neighbour.ts';
+import { readModel } from '../../model/forecast/read-model.ts';
+import { thresholdRule } from '../../model/forecast/threshold-rule.ts';
+import type { Colors } from '../../report/table.ts';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.ts';
+import { listed } from '../../words/list.ts';
+import type { evaluateCommand } from './command-evaluate.ts';
+import { MODEL_KINDS } from './command-train.ts';
+import { confusionSvg } from './confusion-figure.ts';
+import { makeDataSet } from './data-set.ts';
 import {
   type Classification,
   type Evaluation,
@@ -39,12 +39,12 @@ import {
   score,
   splitByEpisode,
   verdictsOf,
-} from './evaluation.js';
-import { confusionText, importanceText, scoresCsv, scoresText } from './evaluation-text.js';
-import { sha256Of } from './file-hash.js';
-import { chosenWindows, type LabelledWindow, samplesOf, usableWindows } from './samples.js';
-import { fitThresholds } from './training/thresholds.js';
-import { train } from './training/train.js';
+} from './evaluation.ts';
+import { confusionText, importanceText, scoresCsv, scoresText } from './evaluation-text.ts';
+import { sha256Of } from './file-hash.ts';
+import { chosenWindows, type LabelledWindow, samplesOf, usableWindows } from './samples.ts';
+import { fitThresholds } from './training/thresholds.ts';
+import { train } from './training/train.ts';
 
 /** @param models names of built-in models, or paths of model files */
 export default async function evaluateModels(

@@ -4,25 +4,25 @@
  * One axis of the sweep lists the balancer *policies*, and the *baseline* is the policy that the others are compared with.
  */
 
-import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
-import type { OptionsOf } from '../../cli/command.js';
-import { UsageError } from '../../cli/failure.js';
-import { settingsOf } from '../../cli/options.js';
-import { manifestJson } from '../../cli/output/manifest.js';
-import { filesFor, ReportFile } from '../../cli/output/report-file.js';
-import { OutFolder, printResults } from '../../cli/output/results.js';
-import { withProgress } from '../../cli/progress.js';
-import { loadScenario, readScenario } from '../../cli/scenario-file.js';
-import { interruption, type Session } from '../../cli/session.js';
-import { prepareSweep, sweepManifest, sweptScenario } from '../../cli/whole-sweep.js';
-import { sectionsMarkdown, sectionsText } from '../../explain/report/section-text.js';
-import { differenceCsv } from '../../explain/sweep/difference-text.js';
-import { runSweep } from '../../host/jobs/sweep.js';
-import { figureSvg } from '../../report/figures/figure.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import type { valueCommand } from './command-value.js';
-import { comparePolicies } from './value.js';
-import { valueReport } from './value-report.js';
+import { BALANCER_AXIS } from '../../analysis/sweep/baseline.ts';
+import type { OptionsOf } from '../../cli/command.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { settingsOf } from '../../cli/options.ts';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { filesFor, ReportFile } from '../../cli/output/report-file.ts';
+import { OutFolder, printResults } from '../../cli/output/results.ts';
+import { withProgress } from '../../cli/progress.ts';
+import { loadScenario, readScenario } from '../../cli/scenario-file.ts';
+import { interruption, type Session } from '../../cli/session.ts';
+import { prepareSweep, sweepManifest, sweptScenario } from '../../cli/whole-sweep.ts';
+import { sectionsMarkdown, sectionsText } from '../../explain/report/section-text.ts';
+import { differenceCsv } from '../../explain/sweep/difference-text.ts';
+import { runSweep } from '../../host/jobs/sweep.ts';
+import { figureSvg } from '../../report/figures/figure.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import type { valueCommand } from './command-value.ts';
+import { comparePolicies } from './value.ts';
+import { valueReport } from './value-report.ts';
 
 /** Runs the sweep, and reports where each policy does better or worse than the baseline. */
 export default async function value(

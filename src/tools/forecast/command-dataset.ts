@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { jobsOption, outOption } from '../../cli/options.js';
-import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { jobsOption, outOption } from '../../cli/options.ts';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.ts';
 
 /** `etcdsim forecast dataset`: simulates training episodes with faults and records the leader's counters. */
 export const dataSetCommand = () =>

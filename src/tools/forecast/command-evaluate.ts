@@ -4,10 +4,10 @@
  */
 
 import { Option } from '@commander-js/extra-typings';
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { formatOption, jobsOption, outOption } from '../../cli/options.js';
-import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { formatOption, jobsOption, outOption } from '../../cli/options.ts';
+import { TRAINING_SETTINGS } from '../../run/forecast/training-episode.ts';
 
 /** Seed of the episodes that models are judged on. No model that ships was trained on them. */
 const UNSEEN_SEED = 'unseen';

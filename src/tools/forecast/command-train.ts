@@ -5,9 +5,9 @@
 
 import { join } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
-import { newCommand } from '../../cli/command.js';
-import { UsageError } from '../../cli/failure.js';
-import { PACKAGE_ROOT } from '../../cli/package-info.js';
+import { newCommand } from '../../cli/command.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { PACKAGE_ROOT } from '../../cli/package-info.ts';
 
 export const MODEL_KINDS = ['xgboost', 'ann', 'threshold-rule', 'nearest-neighbour'] as const;
 

@@ -1,7 +1,7 @@
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { jobsOption, outOption, seedOption, setOption } from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /**
  * `etcdsim forecast value`: measures what clients gain from *forecasting*: detecting a degraded leader, and moving the

@@ -1,8 +1,8 @@
 import { sum } from 'd3-array';
-import { STATES } from '../../model/forecast/features.js';
-import { COLORS } from '../../report/figures/colors.js';
-import { CARD, INK, px, SOFT, svgDocument, textAt } from '../../report/figures/figure-frame.js';
-import type { Evaluation } from './evaluation.js';
+import { STATES } from '../../model/forecast/features.ts';
+import { COLORS } from '../../report/figures/colors.ts';
+import { CARD, INK, px, SOFT, svgDocument, textAt } from '../../report/figures/figure-frame.ts';
+import type { Evaluation } from './evaluation.ts';
 
 const CELL = { width: 104, height: 66 } as const;
 const LEFT = 128;

@@ -6,11 +6,11 @@
  */
 
 import { stringify } from 'csv-stringify/sync';
-import { STATES } from '../../model/forecast/features.js';
-import { type Colors, colors, renderTable } from '../../report/table.js';
-import { mean } from '../../run/statistics/statistics.js';
-import type { Evaluation, Split } from './evaluation.js';
-import { episodesOf } from './samples.js';
+import { STATES } from '../../model/forecast/features.ts';
+import { type Colors, colors, renderTable } from '../../report/table.ts';
+import { mean } from '../../run/statistics/statistics.ts';
+import type { Evaluation, Split } from './evaluation.ts';
+import { episodesOf } from './samples.ts';
 
 /** F1 per state in table 6.2 of the thesis that these classifiers come from; see docs/studies/thesis.md. */
 const THESIS_F1: Readonly<Record<string, readonly number[]>> = {

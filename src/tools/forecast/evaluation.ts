@@ -6,12 +6,12 @@
  */
 
 import { sum } from 'd3-array';
-import type { Stream } from '../../engine/index.js';
-import { groupBy } from '../../engine/index.js';
-import { type Classifier, classify } from '../../model/forecast/classifier.js';
-import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/features.js';
-import { mean } from '../../run/statistics/statistics.js';
-import { episodesOf, type LabelledWindow } from './samples.js';
+import type { Stream } from '../../engine/index.ts';
+import { groupBy } from '../../engine/index.ts';
+import { type Classifier, classify } from '../../model/forecast/classifier.ts';
+import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/features.ts';
+import { mean } from '../../run/statistics/statistics.ts';
+import { episodesOf, type LabelledWindow } from './samples.ts';
 
 /** The leader's true state in one window, and the predicted state (`said`). */
 export interface Classification {

@@ -6,8 +6,8 @@
  */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { checksum, type FileKind, matchesChecksum, withChecksum } from '../../cli/output/single-file.js';
-import { COUNTERS } from '../../model/forecast/features.js';
+import { checksum, type FileKind, matchesChecksum, withChecksum } from '../../cli/output/single-file.ts';
+import { COUNTERS } from '../../model/forecast/features.ts';
 
 export const cardPathOf = (modelPath: string): string => modelPath.replace(/\.json$/, '.md');
 

@@ -4,9 +4,9 @@
  * Each row is a *window*: the rates of the leader's counters over a few seconds of a training episode.
  */
 
-import { isErrorValue, type Row, tablesIn } from '../../cli/table.js';
-import { readTextFile } from '../../host/files/text-file.js';
-import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.js';
+import { isErrorValue, type Row, tablesIn } from '../../cli/table.ts';
+import { readTextFile } from '../../host/files/text-file.ts';
+import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.ts';
 
 /** One window, with the leader's true state. */
 export interface LabelledWindow {

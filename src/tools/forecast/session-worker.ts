@@ -1,9 +1,9 @@
-import { invariant } from '../../engine/index.js';
-import { jobHandler } from '../../host/jobs/job.js';
-import type { RecordingSession } from '../../run/forecast/plan.js';
-import { runSession, type SessionResult } from '../../run/forecast/session.js';
-import type { TrainingSetting } from '../../run/forecast/training-episode.js';
-import { parseScenario } from '../../scenario/index.js';
+import { invariant } from '../../engine/index.ts';
+import { jobHandler } from '../../host/jobs/job.ts';
+import type { RecordingSession } from '../../run/forecast/plan.ts';
+import { runSession, type SessionResult } from '../../run/forecast/session.ts';
+import type { TrainingSetting } from '../../run/forecast/training-episode.ts';
+import { parseScenario } from '../../scenario/index.ts';
 
 /** Everything that a thread needs to run one session of training episodes: plain data. */
 export interface SessionJob {

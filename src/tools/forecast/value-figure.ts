@@ -6,13 +6,13 @@
  */
 
 import { parse } from 'yaml';
-import { outcomeOf } from '../../analysis/judging/comparison.js';
-import { groupBy } from '../../engine/index.js';
-import { readDuration } from '../../engine/options/units.js';
-import { hidesDifference } from '../../explain/sweep/comparison-words.js';
-import { readableLabel } from '../../report/cells.js';
-import type { DifferenceRow, FigureSpec } from '../../run/result.js';
-import type { PolicyComparison } from './value.js';
+import { outcomeOf } from '../../analysis/judging/comparison.ts';
+import { groupBy } from '../../engine/index.ts';
+import { readDuration } from '../../engine/options/units.ts';
+import { hidesDifference } from '../../explain/sweep/comparison-words.ts';
+import { readableLabel } from '../../report/cells.ts';
+import type { DifferenceRow, FigureSpec } from '../../run/result.ts';
+import type { PolicyComparison } from './value.ts';
 
 const MIN_DURATIONS = 3;
 

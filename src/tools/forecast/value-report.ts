@@ -9,23 +9,23 @@
  */
 
 import { greatest } from 'd3-array';
-import { isLarge } from '../../analysis/judging/harm.js';
-import { groupBy } from '../../engine/index.js';
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { metricPhrase, metricTitle } from '../../explain/report/metric-words.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
-import { labelOf } from '../../explain/sweep/axis-words.js';
-import { isNotable, MORE_RUNS_HINT, resultText } from '../../explain/sweep/comparison-words.js';
-import { ADJUSTED_INTERVALS_NOTE } from '../../explain/sweep/difference-text.js';
-import { meansOf, winnerOf } from '../../explain/sweep/sweep-comparison.js';
-import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
-import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.js';
-import { settingsOfCell } from '../../scenario/sweep/cell-settings.js';
-import { listed, sentences } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import type { CaseResult, MetricComparison, PolicyComparison, PolicyResult } from './value.js';
-import { durationFigure } from './value-figure.js';
+import { isLarge } from '../../analysis/judging/harm.ts';
+import { groupBy } from '../../engine/index.ts';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { metricPhrase, metricTitle } from '../../explain/report/metric-words.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import type { ReportSection, SectionCell, SectionRow } from '../../explain/report/section.ts';
+import { labelOf } from '../../explain/sweep/axis-words.ts';
+import { isNotable, MORE_RUNS_HINT, resultText } from '../../explain/sweep/comparison-words.ts';
+import { ADJUSTED_INTERVALS_NOTE } from '../../explain/sweep/difference-text.ts';
+import { meansOf, winnerOf } from '../../explain/sweep/sweep-comparison.ts';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
+import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.ts';
+import { settingsOfCell } from '../../scenario/sweep/cell-settings.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import type { CaseResult, MetricComparison, PolicyComparison, PolicyResult } from './value.ts';
+import { durationFigure } from './value-figure.ts';
 
 const MAX_FEATURED = 2;
 

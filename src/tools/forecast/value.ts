@@ -10,18 +10,18 @@
  */
 
 import { parse } from 'yaml';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { type AxisComparison, compareAlong } from '../../analysis/judging/comparison.js';
-import { harmMetricsOf, LATENCIES } from '../../analysis/judging/harm.js';
-import { adjustedSignificanceLevel, atSignificanceLevel } from '../../analysis/statistics/many-comparisons.js';
-import { BALANCER_AXIS } from '../../analysis/sweep/baseline.js';
-import { pairedDifferences } from '../../analysis/sweep/paired-differences.js';
-import { groupBy } from '../../engine/index.js';
-import { type WordedAxis, wordsOf } from '../../explain/sweep/axis-words.js';
-import { unitOf } from '../../explain/sweep/grid.js';
-import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
-import { pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
-import type { DifferenceRow } from '../../run/result.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { type AxisComparison, compareAlong } from '../../analysis/judging/comparison.ts';
+import { harmMetricsOf, LATENCIES } from '../../analysis/judging/harm.ts';
+import { adjustedSignificanceLevel, atSignificanceLevel } from '../../analysis/statistics/many-comparisons.ts';
+import { BALANCER_AXIS } from '../../analysis/sweep/baseline.ts';
+import { pairedDifferences } from '../../analysis/sweep/paired-differences.ts';
+import { groupBy } from '../../engine/index.ts';
+import { type WordedAxis, wordsOf } from '../../explain/sweep/axis-words.ts';
+import { unitOf } from '../../explain/sweep/grid.ts';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
+import { pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.ts';
+import type { DifferenceRow } from '../../run/result.ts';
 
 /** The metrics that differences.csv has besides the latencies and harms of the cases. */
 const CSV_METRICS = [

@@ -7,15 +7,15 @@
  * (settings/). The *cast* lists the members with the logs that each wrote.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { spanText } from '../../words/duration.js';
-import { counted, countText } from '../../words/number.js';
-import { uptimeSec } from './elapsed.js';
-import { diskOf, diskTestOf } from './facts/disk.js';
-import { limitsOf, limitText } from './facts/limits.js';
-import type { Cast } from './log/cast.js';
-import { ownIdOf } from './member-ids.js';
-import { type MeasuredMember, memberWith } from './members.js';
+import { groupBy } from '../../engine/index.ts';
+import { spanText } from '../../words/duration.ts';
+import { counted, countText } from '../../words/number.ts';
+import { uptimeSec } from './elapsed.ts';
+import { diskOf, diskTestOf } from './facts/disk.ts';
+import { limitsOf, limitText } from './facts/limits.ts';
+import type { Cast } from './log/cast.ts';
+import { ownIdOf } from './member-ids.ts';
+import { type MeasuredMember, memberWith } from './members.ts';
 import {
   type DiskTest,
   inputsOfKind,
@@ -28,11 +28,11 @@ import {
   type Ping,
   type RecordedMetrics,
   type Settings,
-} from './parsed-input.js';
-import { pingAccount } from './pings.js';
-import { isProbesOnly } from './roster.js';
-import { tableAccount } from './rtt-tables.js';
-import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
+} from './parsed-input.ts';
+import { pingAccount } from './pings.ts';
+import { isProbesOnly } from './roster.ts';
+import { tableAccount } from './rtt-tables.ts';
+import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.ts';
 import {
   comparableValue,
   isSimulated,
@@ -40,8 +40,8 @@ import {
   stableFlagName,
   TIMEOUTS,
   writtenValue,
-} from './settings/flags.js';
-import { isPartOf, type Setup, setupsOf } from './settings/setups.js';
+} from './settings/flags.ts';
+import { isPartOf, type Setup, setupsOf } from './settings/setups.ts';
 
 /** What `import` took from one source (`told`) and what it ignored (`unused`), as phrases for the user. */
 export interface Account extends ParseResult {

@@ -10,9 +10,9 @@
  * of the member whose status is in cp1.txt. The failure is of neither member.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { addressParts } from '../../words/address.js';
-import { inputsOfKind, type ParsedInput } from './parsed-input.js';
+import { groupBy } from '../../engine/index.ts';
+import { addressParts } from '../../words/address.ts';
+import { inputsOfKind, type ParsedInput } from './parsed-input.ts';
 
 /** One mention of a member's address (host and port) in a source. */
 interface Sighting {

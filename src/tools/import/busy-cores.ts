@@ -7,15 +7,15 @@
  */
 
 import { sum } from 'd3-array';
-import { CPU_COSTS } from '../../scenario/cluster.js';
-import type { Setting } from '../../scenario/settings.js';
-import { readExposition } from './exposition.js';
-import { FSYNC } from './facts/disk.js';
-import { isNearSaturation } from './facts/leases.js';
-import type { CpuUse } from './facts/machine.js';
-import { type ImportedCluster, type ImportOptions, importCluster } from './imported.js';
-import type { ParsedInput } from './parsed-input.js';
-import { runTwin } from './twin/twin.js';
+import { CPU_COSTS } from '../../scenario/cluster.ts';
+import type { Setting } from '../../scenario/settings.ts';
+import { readExposition } from './exposition.ts';
+import { FSYNC } from './facts/disk.ts';
+import { isNearSaturation } from './facts/leases.ts';
+import type { CpuUse } from './facts/machine.ts';
+import { type ImportedCluster, type ImportOptions, importCluster } from './imported.ts';
+import type { ParsedInput } from './parsed-input.ts';
+import { runTwin } from './twin/twin.ts';
 
 const CPU_TIME = 'process_cpu_seconds_total';
 const ENTRIES = 'etcd_server_proposals_committed_total';

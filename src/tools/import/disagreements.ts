@@ -4,21 +4,21 @@
  * A *setup* holds the flags with which one etcd is started. A setup that names no member applies to all members.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import { roughSize } from '../../words/number.js';
-import { DISTRIBUTIONS } from './facts/distribution.js';
-import { statedTrips } from './facts/links.js';
-import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.js';
-import { simulatedRelease, statedReleases } from './facts/release.js';
-import { statedTopologies } from './facts/topology.js';
-import type { MeasuredMember } from './members.js';
-import { inputsOfKind, isInMemberList, type ParsedInput } from './parsed-input.js';
-import { claimsOf, memberOf } from './settings/claims.js';
-import { comparableValue } from './settings/flags.js';
-import { setupsOf } from './settings/setups.js';
-import { RANCHER } from './settings/start.js';
+import { groupBy } from '../../engine/index.ts';
+import { durationText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
+import { roughSize } from '../../words/number.ts';
+import { DISTRIBUTIONS } from './facts/distribution.ts';
+import { statedTrips } from './facts/links.ts';
+import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.ts';
+import { simulatedRelease, statedReleases } from './facts/release.ts';
+import { statedTopologies } from './facts/topology.ts';
+import type { MeasuredMember } from './members.ts';
+import { inputsOfKind, isInMemberList, type ParsedInput } from './parsed-input.ts';
+import { claimsOf, memberOf } from './settings/claims.ts';
+import { comparableValue } from './settings/flags.ts';
+import { setupsOf } from './settings/setups.ts';
+import { RANCHER } from './settings/start.ts';
 
 /** What one source says about one thing. */
 interface Statement {

@@ -5,12 +5,12 @@
  * of backend commits. Each estimate is checked against bounds that follow from the member's periodic work (`limitsOf`).
  */
 
-import { median } from '../../run/statistics/statistics.js';
-import { spanText } from '../../words/duration.js';
-import { endingLeasesAt } from './facts/leases.js';
-import { OBSERVE_SEC, PROBE } from './facts/probes.js';
-import type { MemberScrape } from './parsed-input.js';
-import type { Samples } from './samples.js';
+import { median } from '../../run/statistics/statistics.ts';
+import { spanText } from '../../words/duration.ts';
+import { endingLeasesAt } from './facts/leases.ts';
+import { OBSERVE_SEC, PROBE } from './facts/probes.ts';
+import type { MemberScrape } from './parsed-input.ts';
+import type { Samples } from './samples.ts';
 
 const COMMITS = 'etcd_disk_backend_commit_duration_seconds';
 const START = 'process_start_time_seconds';

@@ -1,4 +1,4 @@
-import { type Labels, Samples } from './samples.js';
+import { type Labels, Samples } from './samples.ts';
 
 /** A line such as `name{label="value"} 1.5 1700000000000`; in OpenMetrics, an exemplar may follow: `# {trace_id="a"} 1.2`. */
 const LINE =

@@ -1,6 +1,6 @@
 /* Finds the member ids in a parsed input, such as a scrape or a log. They include those of learners and removed members. */
 
-import type { ParsedInput } from './parsed-input.js';
+import type { ParsedInput } from './parsed-input.ts';
 
 /** The id of the member that an input comes from, or that it describes. */
 export function ownIdOf(input: ParsedInput): string | undefined {

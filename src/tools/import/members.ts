@@ -4,13 +4,13 @@
  */
 
 import { basename, dirname } from 'node:path';
-import { AddressBook, hostOf } from './address-book.js';
-import { elapsedBetween, uptimeSec } from './elapsed.js';
-import { isOfFormerMember, type Membership, membershipOf } from './membership.js';
-import type { MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.js';
-import { rosterOf, stem } from './roster.js';
-import { Samples } from './samples.js';
-import { byTime } from './scrape-order.js';
+import { AddressBook, hostOf } from './address-book.ts';
+import { elapsedBetween, uptimeSec } from './elapsed.ts';
+import { isOfFormerMember, type Membership, membershipOf } from './membership.ts';
+import type { MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.ts';
+import { rosterOf, stem } from './roster.ts';
+import { Samples } from './samples.ts';
+import { byTime } from './scrape-order.ts';
 
 /** What is known about one member. */
 export interface MeasuredMember {

@@ -1,11 +1,11 @@
 /* Turns parsed `ping` and `mtr` output into RTTs between members, by finding out which member pinged which. */
 
 import { basename } from 'node:path';
-import { durationText } from '../../words/duration.js';
-import { percentText } from '../../words/number.js';
-import type { MeasuredMember } from './members.js';
-import { inputsOfKind, type ParsedInput, type ParseResult, type Ping, type RoundTrip } from './parsed-input.js';
-import { memberCalled, membersInFileName } from './table-names.js';
+import { durationText } from '../../words/duration.ts';
+import { percentText } from '../../words/number.ts';
+import type { MeasuredMember } from './members.ts';
+import { inputsOfKind, type ParsedInput, type ParseResult, type Ping, type RoundTrip } from './parsed-input.ts';
+import { memberCalled, membersInFileName } from './table-names.ts';
 
 interface Cluster {
   readonly members: readonly MeasuredMember[];

@@ -2,10 +2,10 @@
  * Converts time series from Prometheus into the scrapes that `import` works with, and into a history of each member's fsyncs.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { scrapesOf } from './formats/scrape.js';
-import type { DiskHistory, DiskInterval, ParsedInput, RecordedMetrics } from './parsed-input.js';
-import { type Labels, Samples } from './samples.js';
+import { groupBy } from '../../engine/index.ts';
+import { scrapesOf } from './formats/scrape.ts';
+import type { DiskHistory, DiskInterval, ParsedInput, RecordedMetrics } from './parsed-input.ts';
+import { type Labels, Samples } from './samples.ts';
 
 /** A series as a Prometheus recorded it. */
 export interface RecordedSeries {

@@ -5,17 +5,17 @@
  */
 
 import { extent, mean } from 'd3-array';
-import { UsageError } from '../../cli/failure.js';
-import { groupBy } from '../../engine/index.js';
-import { median } from '../../run/statistics/statistics.js';
-import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import { measuredRange } from './facts/links.js';
-import { unusedProse } from './formats/prose.js';
-import type { MeasuredMember } from './members.js';
-import { inputsOfKind, type ParsedInput, type RoundTrip, type RttTable } from './parsed-input.js';
-import { memberCalled, membersByTableName, type TableNames } from './table-names.js';
+import { UsageError } from '../../cli/failure.ts';
+import { groupBy } from '../../engine/index.ts';
+import { median } from '../../run/statistics/statistics.ts';
+import { durationText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import { measuredRange } from './facts/links.ts';
+import { unusedProse } from './formats/prose.ts';
+import type { MeasuredMember } from './members.ts';
+import { inputsOfKind, type ParsedInput, type RoundTrip, type RttTable } from './parsed-input.ts';
+import { memberCalled, membersByTableName, type TableNames } from './table-names.ts';
 
 interface Cluster {
   readonly members: readonly MeasuredMember[];

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import type { HistogramBucket } from '../../engine/index.js';
+import type { HistogramBucket } from '../../engine/index.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 

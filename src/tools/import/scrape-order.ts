@@ -1,6 +1,6 @@
 /* Puts the /metrics scrapes of one member in order, even if they have no timestamps. */
 
-import type { MemberScrape } from './parsed-input.js';
+import type { MemberScrape } from './parsed-input.ts';
 
 /** Counters that are monotonic within one process. */
 const MONOTONIC_COUNTERS = [

@@ -1,9 +1,9 @@
-import { COLUMNS, linesOf } from '../../words/lines.js';
-import { listed } from '../../words/list.js';
-import { counted } from '../../words/number.js';
-import type { Account } from './accounts.js';
-import { type ImportedCluster, whatWasRead } from './imported.js';
-import { adviceLines, knowledgeLines } from './knowledge.js';
+import { COLUMNS, linesOf } from '../../words/lines.ts';
+import { listed } from '../../words/list.ts';
+import { counted } from '../../words/number.ts';
+import type { Account } from './accounts.ts';
+import { type ImportedCluster, whatWasRead } from './imported.ts';
+import { adviceLines, knowledgeLines } from './knowledge.ts';
 
 /** What `import` tells the user: what each source provided, how each setting is known, and what to add for a better scenario. */
 export function summary(cluster: ImportedCluster, columns = COLUMNS): string {

@@ -1,7 +1,7 @@
 /* The file that `import --out` writes: a *twin*, which is a scenario that models the user's cluster. See cli/output/single-file.ts. */
 
-import { type FileKind, matchesChecksum, withChecksum, writeSingleFile } from '../../cli/output/single-file.js';
-import { isReplaceable } from '../../cli/output/whole-file.js';
+import { type FileKind, matchesChecksum, withChecksum, writeSingleFile } from '../../cli/output/single-file.ts';
+import { isReplaceable } from '../../cli/output/whole-file.ts';
 
 const comment = (remark: string): string => `# ${remark}`;
 

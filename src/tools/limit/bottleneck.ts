@@ -18,15 +18,15 @@ import {
   type Resource,
   type Symptoms,
   shorterTimeouts,
-} from '../../analysis/resources.js';
-import { firstReplications } from '../../host/jobs/study.js';
-import { ETCD_ERRORS } from '../../model/api/index.js';
-import { confidenceInterval, mean } from '../../run/index.js';
-import { isOfDrill, labelValues } from '../../run/measuring/metric-key.js';
-import { asSettings } from '../../scenario/change.js';
-import type { Setting } from '../../scenario/index.js';
-import { startsOverQuota } from '../../scenario/resolve.js';
-import { strainOf, type VariantResult, type VariantRunner } from './variant-runner.js';
+} from '../../analysis/resources.ts';
+import { firstReplications } from '../../host/jobs/study.ts';
+import { ETCD_ERRORS } from '../../model/api/index.ts';
+import { confidenceInterval, mean } from '../../run/index.ts';
+import { isOfDrill, labelValues } from '../../run/measuring/metric-key.ts';
+import { asSettings } from '../../scenario/change.ts';
+import type { Setting } from '../../scenario/index.ts';
+import { startsOverQuota } from '../../scenario/resolve.ts';
+import { strainOf, type VariantResult, type VariantRunner } from './variant-runner.ts';
 
 /** A change that gives much more of one resource. */
 export interface Relief extends Adjustment {

@@ -3,15 +3,15 @@
  * assumes, and where the scenario exceeds the real clusters that the model was compared with.
  */
 
-import { optionValues } from '../../engine/index.js';
-import { measuredStartDelayUs } from '../../explain/start-notes.js';
-import type { Replication } from '../../host/jobs/study.js';
-import { OPTIONS as KUBERNETES } from '../../model/workload/kubernetes/options.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import { roundTripUs } from '../../scenario/resolve-network.js';
-import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import { countText, roughSize } from '../../words/number.js';
+import { optionValues } from '../../engine/index.ts';
+import { measuredStartDelayUs } from '../../explain/start-notes.ts';
+import type { Replication } from '../../host/jobs/study.ts';
+import { OPTIONS as KUBERNETES } from '../../model/workload/kubernetes/options.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import { roundTripUs } from '../../scenario/resolve-network.ts';
+import { durationText } from '../../words/duration.ts';
+import { listed } from '../../words/list.ts';
+import { countText, roughSize } from '../../words/number.ts';
 
 /** The maxima of the real clusters in measurements/. Start-ups have their own maximum delay, `measuredStartDelayUs`. */
 const MEASURED = { nodes: 100, podsPerSec: 2, databaseBytes: 520e6, rttUs: 100_000 };

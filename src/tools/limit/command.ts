@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { collectAxis, positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
+import { collectAxis, positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
 import {
   balancerOption,
   expectOption,
@@ -10,8 +10,8 @@ import {
   seedOption,
   setOption,
   variantOption,
-} from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+} from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /** The default number of runs per value of the setting, unless the scenario asks for more than one. */
 export const REPLICATIONS = 3;

@@ -1,10 +1,10 @@
 /* Says who led at the start of the runs that decide the result of `etcdsim limit`, if another leader might give another limit. */
 
-import { type CellRuns, leaderNote, leaderWarning, type NamedCells } from '../../explain/sweep/condition-notes.js';
-import { firstElectionOf } from '../../run/start-conditions.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import type { Limit, TriedValue } from './limit.js';
-import { pointText } from './words.js';
+import { type CellRuns, leaderNote, leaderWarning, type NamedCells } from '../../explain/sweep/condition-notes.ts';
+import { firstElectionOf } from '../../run/start-conditions.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import type { Limit, TriedValue } from './limit.ts';
+import { pointText } from './words.ts';
 
 /**
  * One failed run is enough to fail a value, but a value passes only with the leaders that it had. So the passing side counts first.

@@ -7,11 +7,11 @@
  * bottleneck. *Headroom* is a factor: 4 if the scenario has 500 nodes and passes up to 2,000.
  */
 
-import { csv } from '../../report/csv.js';
-import type { Bottleneck } from './bottleneck.js';
-import type { Point, SearchRange } from './range.js';
-import { bracketsOf, isMaximum, mainBracket, type Tried } from './search.js';
-import { isStopped, type VariantResult } from './variant-runner.js';
+import { csv } from '../../report/csv.ts';
+import type { Bottleneck } from './bottleneck.ts';
+import type { Point, SearchRange } from './range.ts';
+import { bracketsOf, isMaximum, mainBracket, type Tried } from './search.ts';
+import { isStopped, type VariantResult } from './variant-runner.ts';
 
 /** One value of the setting, with the results of its runs. */
 export interface TriedValue extends Tried, VariantResult {

@@ -6,16 +6,16 @@
  * rounded to few digits, since users read them. The *own* value is the one that the scenario itself sets.
  */
 
-import { UsageError } from '../../cli/failure.js';
-import type { ValidScenario } from '../../cli/scenario-file.js';
-import { exp, log, meanUs } from '../../engine/index.js';
-import type { SweepAxis } from '../../scenario/index.js';
-import { optionAt } from '../../scenario/option-at.js';
-import { parsePath } from '../../scenario/path.js';
-import { QuantityWriter, readQuantities } from '../../scenario/sweep/quantity.js';
-import { readRange, writtenRange } from '../../scenario/sweep/range.js';
-import { isWholeAt } from '../../scenario/sweep/values.js';
-import { exactDuration } from '../../words/duration.js';
+import { UsageError } from '../../cli/failure.ts';
+import type { ValidScenario } from '../../cli/scenario-file.ts';
+import { exp, log, meanUs } from '../../engine/index.ts';
+import type { SweepAxis } from '../../scenario/index.ts';
+import { optionAt } from '../../scenario/option-at.ts';
+import { parsePath } from '../../scenario/path.ts';
+import { QuantityWriter, readQuantities } from '../../scenario/sweep/quantity.ts';
+import { readRange, writtenRange } from '../../scenario/sweep/range.ts';
+import { isWholeAt } from '../../scenario/sweep/values.ts';
+import { exactDuration } from '../../words/duration.ts';
 
 /** A value of the setting. */
 export interface Point {

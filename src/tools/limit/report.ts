@@ -5,18 +5,18 @@
  * assertion does not pass. `bottleneck.relieved` has the runs of the failing value with much more of the scarce resource.
  */
 
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { amountText, figureTitle } from '../../explain/report/metric-words.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { ReportSection, SectionRow } from '../../explain/report/section.js';
-import { delayQuantity } from '../../explain/sweep/axis-words.js';
-import type { FigureSeries, FigureSpec } from '../../run/result.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { readableUnit } from '../../words/number.js';
-import { limitAnswer } from './answer.js';
-import { checkedValues, endsOf, type Limit } from './limit.js';
-import { isStopped, type VariantResult } from './variant-runner.js';
-import { metricText, outcomeText, pointText, quantityText, readingText, settingName, thresholdText } from './words.js';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { amountText, figureTitle } from '../../explain/report/metric-words.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import type { ReportSection, SectionRow } from '../../explain/report/section.ts';
+import { delayQuantity } from '../../explain/sweep/axis-words.ts';
+import type { FigureSeries, FigureSpec } from '../../run/result.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import { readableUnit } from '../../words/number.ts';
+import { limitAnswer } from './answer.ts';
+import { checkedValues, endsOf, type Limit } from './limit.ts';
+import { isStopped, type VariantResult } from './variant-runner.ts';
+import { metricText, outcomeText, pointText, quantityText, readingText, settingName, thresholdText } from './words.ts';
 
 /**
  * The y axis ends at this multiple of the threshold. Values far beyond the limit would otherwise flatten the rest of the chart.

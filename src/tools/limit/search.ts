@@ -6,7 +6,7 @@
  * bisection or extrapolation. A new value runs with one seed. `range.own` is the value that the scenario itself sets.
  */
 
-import type { Point, SearchRange } from './range.js';
+import type { Point, SearchRange } from './range.ts';
 
 /** A value, and whether its runs so far pass. */
 export interface Tried extends Point {

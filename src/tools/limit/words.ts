@@ -5,16 +5,16 @@
  * standard failure, such as a leader crash. The comments show examples of each function's output.
  */
 
-import { drills } from '../../analysis/drills/index.js';
-import { drillNameOf } from '../../analysis/judging/assertions.js';
-import { ABORTED } from '../../analysis/judging/judgement.js';
-import { percentText } from '../../analysis/judging/lost-work.js';
-import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
-import { boundText } from '../../report/numbers.js';
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { countText } from '../../words/number.js';
-import type { Point, SearchRange } from './range.js';
-import { type AssertionReading, STOPPED, type VariantResult } from './variant-runner.js';
+import { drills } from '../../analysis/drills/index.ts';
+import { drillNameOf } from '../../analysis/judging/assertions.ts';
+import { ABORTED } from '../../analysis/judging/judgement.ts';
+import { percentText } from '../../analysis/judging/lost-work.ts';
+import { amountText, metricPhrase } from '../../explain/report/metric-words.ts';
+import { boundText } from '../../report/numbers.ts';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { countText } from '../../words/number.ts';
+import type { Point, SearchRange } from './range.ts';
+import { type AssertionReading, STOPPED, type VariantResult } from './variant-runner.ts';
 
 /** Names for settings whose last key is too vague. The others are named after that key, as in sweeps. */
 const QUANTITIES: Readonly<Record<string, string>> = {

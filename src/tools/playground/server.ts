@@ -6,7 +6,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { gzipSync } from 'node:zlib';
-import { UsageError } from '../../cli/failure.js';
+import { UsageError } from '../../cli/failure.ts';
 
 export interface Listening {
   /** An IP address. */

@@ -6,25 +6,25 @@
  */
 
 import { join, resolve } from 'node:path';
-import type { OutputFormat } from '../../cli/arguments.js';
-import type { OptionsOf } from '../../cli/command.js';
-import { EXIT, UsageError } from '../../cli/failure.js';
-import { checkFolder } from '../../cli/output/out-files.js';
-import { printStderr } from '../../cli/output/output.js';
-import { ReportFile } from '../../cli/output/report-file.js';
-import { OutFolder, printResults } from '../../cli/output/results.js';
-import { version } from '../../cli/package-info.js';
-import { type ProgressBar, withProgress } from '../../cli/progress.js';
-import type { Session } from '../../cli/session.js';
-import { nearest } from '../../engine/index.js';
-import { withExecutor } from '../../host/jobs/executor.js';
-import { renderTable } from '../../report/table.js';
-import type { reproduceCommand } from './command.js';
-import { reproduceCsv, suiteFiles } from './files.js';
-import { type AnySuite, runSuite, type SuiteOutcome, suites } from './index.js';
-import { reproduceReport } from './report.js';
-import { NEXT_STEPS } from './start-up.js';
-import { isAboutStartUp, reproduceText } from './text.js';
+import type { OutputFormat } from '../../cli/arguments.ts';
+import type { OptionsOf } from '../../cli/command.ts';
+import { EXIT, UsageError } from '../../cli/failure.ts';
+import { checkFolder } from '../../cli/output/out-files.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { ReportFile } from '../../cli/output/report-file.ts';
+import { OutFolder, printResults } from '../../cli/output/results.ts';
+import { version } from '../../cli/package-info.ts';
+import { type ProgressBar, withProgress } from '../../cli/progress.ts';
+import type { Session } from '../../cli/session.ts';
+import { nearest } from '../../engine/index.ts';
+import { withExecutor } from '../../host/jobs/executor.ts';
+import { renderTable } from '../../report/table.ts';
+import type { reproduceCommand } from './command.ts';
+import { reproduceCsv, suiteFiles } from './files.ts';
+import { type AnySuite, runSuite, type SuiteOutcome, suites } from './index.ts';
+import { reproduceReport } from './report.ts';
+import { NEXT_STEPS } from './start-up.ts';
+import { isAboutStartUp, reproduceText } from './text.ts';
 
 export default async function reproduce(
   session: Session,

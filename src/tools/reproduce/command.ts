@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { formatOption, jobsOption, outOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { formatOption, jobsOption, outOption } from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /** `etcdsim reproduce [SUITE...]`: compares measurements of real clusters with the simulation. */
 export const reproduceCommand = () =>

@@ -3,13 +3,13 @@
  * cluster. measurements/costs/README.md explains the kinds of work.
  */
 
-import { invariant } from '../../engine/index.js';
-import { prefixRangeEnd, type Request } from '../../model/api/index.js';
-import type { EtcdClient } from '../../model/client/index.js';
-import { Cluster } from '../../run/cluster.js';
-import { settle } from '../../run/settle.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import type { RunMetrics } from './runs.js';
+import { invariant } from '../../engine/index.ts';
+import { prefixRangeEnd, type Request } from '../../model/api/index.ts';
+import type { EtcdClient } from '../../model/client/index.ts';
+import { Cluster } from '../../run/cluster.ts';
+import { settle } from '../../run/settle.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
+import type { RunMetrics } from './runs.ts';
 
 /** The first columns of the table. */
 export interface Work {

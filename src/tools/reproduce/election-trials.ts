@@ -7,18 +7,18 @@
  * three curves of the Raft paper.
  */
 
-import { Cpu, Program, Simulator } from '../../engine/index.js';
-import { etcdDecisions } from '../../model/etcd/decisions.js';
-import { Disk } from '../../model/etcd/disk.js';
-import { MemberMetrics } from '../../model/etcd/metrics.js';
-import { RaftDriver } from '../../model/etcd/raft-driver.js';
-import { Syncer } from '../../model/etcd/syncer.js';
-import { Wal } from '../../model/etcd/wal.js';
-import { Network } from '../../model/network/index.js';
-import { MemoryStorage } from '../../model/raft/memory-storage.js';
-import { newMessage } from '../../model/raft/message.js';
-import { type Entry, type MemberId, type Message, NONE, type SoftState } from '../../model/raft/types.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
+import { Cpu, Program, Simulator } from '../../engine/index.ts';
+import { etcdDecisions } from '../../model/etcd/decisions.ts';
+import { Disk } from '../../model/etcd/disk.ts';
+import { MemberMetrics } from '../../model/etcd/metrics.ts';
+import { RaftDriver } from '../../model/etcd/raft-driver.ts';
+import { Syncer } from '../../model/etcd/syncer.ts';
+import { Wal } from '../../model/etcd/wal.ts';
+import { Network } from '../../model/network/index.ts';
+import { MemoryStorage } from '../../model/raft/memory-storage.ts';
+import { newMessage } from '../../model/raft/message.ts';
+import { type Entry, type MemberId, type Message, NONE, type SoftState } from '../../model/raft/types.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
 
 /** How every election of a series begins. */
 export interface ElectionConditions {

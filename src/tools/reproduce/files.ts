@@ -3,12 +3,12 @@
  * cluster with the simulated value.
  */
 
-import { manifestJson } from '../../cli/output/manifest.js';
-import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
-import { cellColumns, csvOf } from '../../report/csv.js';
-import { figureSvg } from '../../report/figures/figure.js';
-import { toJson } from '../../report/json.js';
-import type { ReproduceRow, SuiteResult } from '../../run/result.js';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.ts';
+import { cellColumns, csvOf } from '../../report/csv.ts';
+import { figureSvg } from '../../report/figures/figure.ts';
+import { toJson } from '../../report/json.ts';
+import type { ReproduceRow, SuiteResult } from '../../run/result.ts';
 
 export function reproduceCsv(rows: readonly ReproduceRow[]): string {
   return csvOf(rows, {

@@ -7,11 +7,11 @@
  * 0.3.
  */
 
-import type { ReproduceRow } from '../../run/result.js';
-import type { Interval } from '../../run/statistics/statistics.js';
-import { expectedValueOf } from './known-misses.js';
-import { exactly } from './results.js';
-import type { Measurement } from './suite.js';
+import type { ReproduceRow } from '../../run/result.ts';
+import type { Interval } from '../../run/statistics/statistics.ts';
+import { expectedValueOf } from './known-misses.ts';
+import { exactly } from './results.ts';
+import type { Measurement } from './suite.ts';
 
 /** An effect of up to this share of `noEffect` is noise, and does not cap the tolerance. */
 const MIN_EFFECT = 0.05;

@@ -3,8 +3,8 @@
  * the settings in its *cell*. A *known miss* is a row that is outside its tolerance for a documented reason.
  */
 
-import type { ReproduceRow } from '../../run/result.js';
-import { yamlData } from './measurements.js';
+import type { ReproduceRow } from '../../run/result.ts';
+import { yamlData } from './measurements.ts';
 
 /** Rows of one suite that are outside their tolerance for the same reason. */
 export interface KnownMisses {

@@ -1,5 +1,5 @@
-import type { FigureSeries } from '../../run/result.js';
-import type { Interval } from '../../run/statistics/statistics.js';
+import type { FigureSeries } from '../../run/result.ts';
+import type { Interval } from '../../run/statistics/statistics.ts';
 
 /** The simulated and the measured value at one x coordinate. */
 interface PlotPoint {

@@ -6,11 +6,11 @@
  * leader*, a balancer that sends all requests to the leader.
  */
 
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { SectionRow } from '../../explain/report/section.js';
-import { sweepReport } from '../../explain/sweep/sweep-report.js';
-import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import type { SectionRow } from '../../explain/report/section.ts';
+import { sweepReport } from '../../explain/sweep/sweep-report.ts';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
 import {
   agreementByRole,
   agreementText,
@@ -18,12 +18,12 @@ import {
   percentText,
   rowText,
   valueText,
-} from '../../report/accuracy.js';
-import type { ReproduceRow } from '../../run/result.js';
-import type { SuiteOutcome } from './runner.js';
-import { DELAY } from './runs.js';
-import { ACCURACY_LINK, type StartUpTable, startUpAnswer, startUpTable } from './start-up.js';
-import { verdictOf } from './text.js';
+} from '../../report/accuracy.ts';
+import type { ReproduceRow } from '../../run/result.ts';
+import type { SuiteOutcome } from './runner.ts';
+import { DELAY } from './runs.ts';
+import { ACCURACY_LINK, type StartUpTable, startUpAnswer, startUpTable } from './start-up.ts';
+import { verdictOf } from './text.ts';
 
 /** Answers the suites' questions if every suite has one. Otherwise, lists all rows and says how well they agree. */
 export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfCommand {

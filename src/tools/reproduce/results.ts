@@ -6,11 +6,11 @@
  * with its confidence interval. An `Interval` has its point estimate in `mean`, even a median.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { ratioOfMeans } from '../../analysis/judging/ratio.js';
-import { withoutMisleadingInterval } from '../../analysis/statistics/many-comparisons.js';
-import { confidenceInterval, type Interval, mean, median, quantile } from '../../run/statistics/statistics.js';
-import type { Cell, RunMetrics, Runs } from './runs.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { ratioOfMeans } from '../../analysis/judging/ratio.ts';
+import { withoutMisleadingInterval } from '../../analysis/statistics/many-comparisons.ts';
+import { confidenceInterval, type Interval, mean, median, quantile } from '../../run/statistics/statistics.ts';
+import type { Cell, RunMetrics, Runs } from './runs.ts';
 
 /** The name of a metric, or a function that calculates one for each run. */
 export type Metric = string | ((run: RunMetrics) => number);

@@ -4,10 +4,10 @@
  * A `Cell` maps paths of scenario settings to values in YAML, such as `{ 'cluster.members': '5' }`.
  */
 
-import type { Cell } from '../../report/cells.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
+import type { Cell } from '../../report/cells.ts';
+import type { ResolvedScenario } from '../../scenario/config.ts';
 
-export type { Cell } from '../../report/cells.js';
+export type { Cell } from '../../report/cells.ts';
 
 /** Runs of one scenario. Replication r has the same seed in every cell. */
 export interface Runs {

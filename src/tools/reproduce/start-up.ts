@@ -6,16 +6,16 @@
  * delay. A measurement is *held out* if it was not used to fit the model.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { compareRuns } from '../../analysis/judging/paired-runs.js';
-import type { ReportSection } from '../../explain/report/section.js';
-import { percentText } from '../../report/accuracy.js';
-import { type Colors, terminalLines } from '../../report/table.js';
-import type { Ratio, ReproduceRow } from '../../run/result.js';
-import { COLUMNS } from '../../words/lines.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { BALANCER, DELAY } from './runs.js';
-import type { StartUp } from './suite.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { compareRuns } from '../../analysis/judging/paired-runs.ts';
+import type { ReportSection } from '../../explain/report/section.ts';
+import { percentText } from '../../report/accuracy.ts';
+import { type Colors, terminalLines } from '../../report/table.ts';
+import type { Ratio, ReproduceRow } from '../../run/result.ts';
+import { COLUMNS } from '../../words/lines.ts';
+import { capital, listed, sentences } from '../../words/list.ts';
+import { BALANCER, DELAY } from './runs.ts';
+import type { StartUp } from './suite.ts';
 
 /** The start-up times of one release with one delay. */
 export interface StartUpTimes {

@@ -6,10 +6,10 @@
  * `{ 'workload.clients': '8' }`. *Pick leader* is a balancer that sends all requests to the leader.
  */
 
-import type { BarFigureSpec, FigureSpec, ReproduceRow, Role } from '../../run/result.js';
-import type { Interval } from '../../run/statistics/statistics.js';
-import type { Results } from './results.js';
-import type { Cell, Runs } from './runs.js';
+import type { BarFigureSpec, FigureSpec, ReproduceRow, Role } from '../../run/result.ts';
+import type { Interval } from '../../run/statistics/statistics.ts';
+import type { Results } from './results.ts';
+import type { Cell, Runs } from './runs.ts';
 
 interface Named {
   /** The name for `etcdsim reproduce`, and for the suite's files. */

@@ -7,14 +7,14 @@
  * one role.
  */
 
-import { groupBy } from '../../engine/index.js';
-import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.js';
-import { signedPercent, significantDigitsText } from '../../report/numbers.js';
-import { type Colors, renderTable, terminalLines } from '../../report/table.js';
-import type { ReproduceRow } from '../../run/result.js';
-import { findKnownMisses } from './known-misses.js';
-import type { SuiteOutcome } from './runner.js';
-import { conclusionText, startUpTable, startUpText } from './start-up.js';
+import { groupBy } from '../../engine/index.ts';
+import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.ts';
+import { signedPercent, significantDigitsText } from '../../report/numbers.ts';
+import { type Colors, renderTable, terminalLines } from '../../report/table.ts';
+import type { ReproduceRow } from '../../run/result.ts';
+import { findKnownMisses } from './known-misses.ts';
+import type { SuiteOutcome } from './runner.ts';
+import { conclusionText, startUpTable, startUpText } from './start-up.ts';
 
 /** Whether all suites measure a control plane's start-up time. The output then centres on a table of these times. */
 export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {

@@ -2,14 +2,14 @@
  * Collects what the HTML report of `etcdsim run --report` needs. The report replays the run in the browser: it simulates a short
  * run again, and embeds a recording of a long one.
  */
-import { packForReport } from '../../explain/recording/packed.js';
-import { runSection } from '../../explain/report/run-section.js';
-import { verdictOf } from '../../explain/verdict/verdict.js';
-import type { Observations } from '../../model/observations.js';
-import { Recorder } from '../../run/recording/recorder.js';
-import type { RunOutput } from '../../run/run.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import type { ReportedRun } from './run-job.js';
+import { packForReport } from '../../explain/recording/packed.ts';
+import { runSection } from '../../explain/report/run-section.ts';
+import { verdictOf } from '../../explain/verdict/verdict.ts';
+import type { Observations } from '../../model/observations.ts';
+import { Recorder } from '../../run/recording/recorder.ts';
+import type { RunOutput } from '../../run/run.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import type { ReportedRun } from './run-job.ts';
 
 /** A run that takes this much wall-clock time is embedded as a recording, so that its report opens at once. */
 const LONG_RUN_MS = 10_000;

@@ -3,15 +3,15 @@
  * plain data, so that they can pass between threads.
  */
 
-import type { RecordedRun } from '../../explain/report/content.js';
-import type { ReportSection } from '../../explain/report/section.js';
-import type { SimulationJob } from '../../host/jobs/simulate.js';
-import type { RunFigureSpec } from '../../report/figures/run-figure.js';
-import type { RequestRecord } from '../../report/request-table.js';
-import type { ScrapedMetrics } from '../../run/index.js';
-import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
-import type { RunResult } from '../../run/result.js';
-import type { RunSummary } from '../../run/summary/summary.js';
+import type { RecordedRun } from '../../explain/report/content.ts';
+import type { ReportSection } from '../../explain/report/section.ts';
+import type { SimulationJob } from '../../host/jobs/simulate.ts';
+import type { RunFigureSpec } from '../../report/figures/run-figure.ts';
+import type { RequestRecord } from '../../report/request-table.ts';
+import type { ScrapedMetrics } from '../../run/index.ts';
+import type { LatencyCounts } from '../../run/measuring/latency-counts.ts';
+import type { RunResult } from '../../run/result.ts';
+import type { RunSummary } from '../../run/summary/summary.ts';
 
 /** A simulation, and the optional outputs to collect from it. */
 export interface RunJob extends SimulationJob {

@@ -1,9 +1,9 @@
 import { extent } from 'd3-array';
-import { placementText } from '../../explain/words/placement.js';
-import { departureFromEtcd, type ResolvedScenario } from '../../scenario/index.js';
-import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
-import { roundTripUs } from '../../scenario/resolve-network.js';
-import { durationText } from '../../words/duration.js';
+import { placementText } from '../../explain/words/placement.ts';
+import { departureFromEtcd, type ResolvedScenario } from '../../scenario/index.ts';
+import { releaseWithOrigin } from '../../scenario/kubernetes-release.ts';
+import { roundTripUs } from '../../scenario/resolve-network.ts';
+import { durationText } from '../../words/duration.ts';
 
 /**
  * The setup of a run, as context for its latencies: `3 members, peer RTT 20 ms, client RTT 10 ms, balancer round-robin`. A second

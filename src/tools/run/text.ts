@@ -3,14 +3,14 @@
  * distribution is named QUANTITY_STATISTIC, such as `put_latency_p99`.
  */
 import { sum } from 'd3-array';
-import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../../explain/why/breakdown.js';
-import { boundText, significantDigitsText } from '../../report/numbers.js';
-import { type Colors, renderTable } from '../../report/table.js';
-import { requestCount } from '../../run/measuring/meters/traffic.js';
-import { parseMetric } from '../../run/measuring/metric-key.js';
-import { declarationOf, headlinesOf, STATISTICS } from '../../run/measuring/metrics.js';
-import type { MemberSummary, RunResult } from '../../run/result.js';
-import { readableUnit } from '../../words/number.js';
+import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../../explain/why/breakdown.ts';
+import { boundText, significantDigitsText } from '../../report/numbers.ts';
+import { type Colors, renderTable } from '../../report/table.ts';
+import { requestCount } from '../../run/measuring/meters/traffic.ts';
+import { parseMetric } from '../../run/measuring/metric-key.ts';
+import { declarationOf, headlinesOf, STATISTICS } from '../../run/measuring/metrics.ts';
+import type { MemberSummary, RunResult } from '../../run/result.ts';
+import { readableUnit } from '../../words/number.ts';
 
 const MAX_TIMELINE_LINES = 20;
 

@@ -1,23 +1,23 @@
 /*
  * `etcdsim list [KIND] [WORDS...]`: prints the built-in scenarios, settings, faults and so on, optionally filtered by a search.
  */
-import { mutants } from '../../checking/mutants/index.js';
-import type { OptionsOf } from '../../cli/command.js';
-import { printStderr } from '../../cli/output/output.js';
-import { printResults } from '../../cli/output/results.js';
-import { loadScenario, readScenario, shippedScenarios } from '../../cli/scenario-file.js';
-import type { Session } from '../../cli/session.js';
-import { describeOptions, type OptionDeclaration, type OptionDescription } from '../../engine/index.js';
-import { renderTable } from '../../report/table.js';
-import { memberMetrics } from '../../run/measuring/member-metrics.js';
-import { RUN_METRICS, STATISTICS } from '../../run/measuring/metrics.js';
-import { exampleAt, yamlLine } from '../../scenario/examples.js';
-import { SHIPPED_CHOICES } from '../../scenario/index.js';
-import { allOptions } from '../../scenario/option-at.js';
-import { formatPath } from '../../scenario/path.js';
-import { eitherOf } from '../../words/list.js';
-import { search } from '../../words/search.js';
-import type { Listable, listCommand } from './command-list.js';
+import { mutants } from '../../checking/mutants/index.ts';
+import type { OptionsOf } from '../../cli/command.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import { printResults } from '../../cli/output/results.ts';
+import { loadScenario, readScenario, shippedScenarios } from '../../cli/scenario-file.ts';
+import type { Session } from '../../cli/session.ts';
+import { describeOptions, type OptionDeclaration, type OptionDescription } from '../../engine/index.ts';
+import { renderTable } from '../../report/table.ts';
+import { memberMetrics } from '../../run/measuring/member-metrics.ts';
+import { RUN_METRICS, STATISTICS } from '../../run/measuring/metrics.ts';
+import { exampleAt, yamlLine } from '../../scenario/examples.ts';
+import { SHIPPED_CHOICES } from '../../scenario/index.ts';
+import { allOptions } from '../../scenario/option-at.ts';
+import { formatPath } from '../../scenario/path.ts';
+import { eitherOf } from '../../words/list.ts';
+import { search } from '../../words/search.ts';
+import type { Listable, listCommand } from './command-list.ts';
 
 interface ListEntry {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { Argument, Option } from '@commander-js/extra-typings';
-import { newCommand } from '../../cli/command.js';
+import { newCommand } from '../../cli/command.ts';
 
 const WHAT = ['balancers', 'workloads', 'faults', 'settings', 'scenarios', 'suites', 'mutants', 'metrics'] as const;
 

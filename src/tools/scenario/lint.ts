@@ -6,10 +6,10 @@
  * editors.
  */
 
-import { newCommand } from '../../cli/command.js';
-import { EXIT, explain } from '../../cli/failure.js';
-import { printStderr } from '../../cli/output/output.js';
-import type { Session } from '../../cli/session.js';
+import { newCommand } from '../../cli/command.ts';
+import { EXIT, explain } from '../../cli/failure.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import type { Session } from '../../cli/session.ts';
 
 /** `etcdsim lint FILE...`: reports all errors in scenario files without running them. */
 export const lintCommand = (session: Session) =>
@@ -24,7 +24,7 @@ export const lintCommand = (session: Session) =>
     )
     .addHelpText('after', '\nExample:\n  etcdsim lint my-cluster.yaml hello\n')
     .action(async (files, { runPlugIns = false }) => {
-      const { loadScenario, readScenario } = await import('../../cli/scenario-file.js');
+      const { loadScenario, readScenario } = await import('../../cli/scenario-file.ts');
       for (const file of files) {
         try {
           const source = readScenario(file);
@@ -33,8 +33,8 @@ export const lintCommand = (session: Session) =>
             runsOnlyCells: true,
             isOnlyRead: true,
           });
-          const { sweepSizeWarning } = await import('../../analysis/sweep/plan.js');
-          const { heapLimitBytes } = await import('../../host/memory.js');
+          const { sweepSizeWarning } = await import('../../analysis/sweep/plan.ts');
+          const { heapLimitBytes } = await import('../../host/memory.ts');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
           if (warning !== undefined) printStderr(`warning: ${source.shownAs}: ${warning}`);
           printStderr(

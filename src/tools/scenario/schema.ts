@@ -1,5 +1,5 @@
-import { newCommand } from '../../cli/command.js';
-import { print } from '../../cli/output/output.js';
+import { newCommand } from '../../cli/command.ts';
+import { print } from '../../cli/output/output.ts';
 
 /** `etcdsim schema`: prints the JSON Schema with which editors complete and check scenario files. */
 export const schemaCommand = () =>
@@ -14,8 +14,8 @@ export const schemaCommand = () =>
     )
     .action(async () => {
       const [{ jsonSchema }, { toJson }] = await Promise.all([
-        import('../../scenario/index.js'),
-        import('../../report/json.js'),
+        import('../../scenario/index.ts'),
+        import('../../report/json.ts'),
       ]);
       await print(toJson(jsonSchema()));
     });

@@ -1,8 +1,8 @@
-import { newCommand } from '../../cli/command.js';
-import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.js';
-import { metricsOption } from '../../cli/metric-choice.js';
-import { formatOption, outOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+import { newCommand } from '../../cli/command.ts';
+import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.ts';
+import { metricsOption } from '../../cli/metric-choice.ts';
+import { formatOption, outOption } from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 import {
   baselineOption,
   cdfOption,
@@ -13,7 +13,7 @@ import {
   panelsOption,
   seriesOption,
   xOption,
-} from './view-options.js';
+} from './view-options.ts';
 
 /** `etcdsim merge DIR...`: joins the shards of a sweep. */
 export const mergeCommand = () =>

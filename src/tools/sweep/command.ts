@@ -1,7 +1,7 @@
-import { positiveCount, shard } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.js';
-import { metricsOption } from '../../cli/metric-choice.js';
+import { positiveCount, shard } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.ts';
+import { metricsOption } from '../../cli/metric-choice.ts';
 import {
   balancerOption,
   expectOption,
@@ -20,8 +20,8 @@ import {
   varyOption,
   whereOption,
   workloadOption,
-} from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+} from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 import {
   baselineOption,
   cdfOption,
@@ -32,7 +32,7 @@ import {
   panelsOption,
   seriesOption,
   xOption,
-} from './view-options.js';
+} from './view-options.ts';
 
 /** `etcdsim sweep SCENARIO`: runs every combination of the axes' values, with several replications. */
 export const sweepCommand = () =>

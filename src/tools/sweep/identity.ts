@@ -6,11 +6,11 @@
  * sweep that one machine runs.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { isMap } from '../../engine/index.js';
-import { fingerprint } from '../../host/files/fingerprints.js';
-import { type Input, inputFingerprints, withoutPaths } from '../../host/files/identity.js';
-import type { SweepAxis } from '../../scenario/index.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { isMap } from '../../engine/index.ts';
+import { fingerprint } from '../../host/files/fingerprints.ts';
+import { type Input, inputFingerprints, withoutPaths } from '../../host/files/identity.ts';
+import type { SweepAxis } from '../../scenario/index.ts';
 
 export interface SweepIdentity {
   readonly version: string;

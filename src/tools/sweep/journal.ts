@@ -7,11 +7,11 @@
 
 import { type FileHandle, open as openFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { withFormat } from '../../cli/output/manifest.js';
-import { withPathInError, writeWhole } from '../../cli/output/whole-file.js';
-import { type SweepIdentity, sweepId } from './identity.js';
-import { type ScenarioCopy, withPlugInPaths } from './scenario-copy.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { withFormat } from '../../cli/output/manifest.ts';
+import { withPathInError, writeWhole } from '../../cli/output/whole-file.ts';
+import { type SweepIdentity, sweepId } from './identity.ts';
+import { type ScenarioCopy, withPlugInPaths } from './scenario-copy.ts';
 
 /** The file's name in the folder of a sweep. */
 export const JOURNAL = 'cells.jsonl';

@@ -5,11 +5,11 @@
  */
 
 import { basename, dirname, join } from 'node:path';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import type { PlannedRun } from '../../analysis/sweep/planned-runs.js';
-import { countedInDigits } from '../../words/number.js';
-import { shellWord } from '../../words/shell.js';
-import type { Part } from './parts.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import type { PlannedRun } from '../../analysis/sweep/planned-runs.ts';
+import { countedInDigits } from '../../words/number.ts';
+import { shellWord } from '../../words/shell.ts';
+import type { Part } from './parts.ts';
 
 /** A shard of a sweep that lacks runs. */
 interface IncompleteShard {

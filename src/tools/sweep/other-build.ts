@@ -5,10 +5,10 @@
  * A sweep's *identity* is everything that determines its results, including the build (identity.ts).
  */
 
-import type { JudgedScenario } from '../../cli/assertions/assertions.js';
-import { version } from '../../cli/package-info.js';
-import { programFingerprint } from '../../host/files/fingerprints.js';
-import { buildText, type SweepIdentity } from './identity.js';
+import type { JudgedScenario } from '../../cli/assertions/assertions.ts';
+import { version } from '../../cli/package-info.ts';
+import { programFingerprint } from '../../host/files/fingerprints.ts';
+import { buildText, type SweepIdentity } from './identity.ts';
 
 /** Names the build that made a stored sweep, such as `1.10.0 (commit 7515728e, build 5f0c2a91)`; undefined if it is this build. */
 export function otherBuildOf(stored: SweepIdentity): string | undefined {

@@ -8,15 +8,15 @@
 
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { UsageError } from '../../cli/failure.js';
-import { KEPT_FOLDER_PREFIX } from '../../cli/output/out-folder/replace-results.js';
-import type { Invocation } from '../../cli/scenario-file.js';
-import { list, object, text } from '../../engine/shape.js';
-import { shellWord } from '../../words/shell.js';
-import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
-import { JOURNAL, UNFINISHED } from './journal.js';
-import { type JournalContent, readJournal } from './read-journal.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { KEPT_FOLDER_PREFIX } from '../../cli/output/out-folder/replace-results.ts';
+import type { Invocation } from '../../cli/scenario-file.ts';
+import { list, object, text } from '../../engine/shape.ts';
+import { shellWord } from '../../words/shell.ts';
+import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.ts';
+import { JOURNAL, UNFINISHED } from './journal.ts';
+import { type JournalContent, readJournal } from './read-journal.ts';
 
 /** The folder of a sweep, or of one shard of it. */
 export interface Part extends JournalContent {

@@ -5,16 +5,16 @@
  */
 
 import { createReadStream } from 'node:fs';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { UsageError } from '../../cli/failure.js';
-import { isNewerFormat } from '../../cli/output/manifest.js';
-import { commandShape } from '../../cli/repeating/recorded-command.js';
-import { count, fitting, isObject, list, object, text } from '../../engine/shape.js';
-import { fromFirstFormat, withStoredVerdict } from '../../migrations/journal.js';
-import { areStartConditions } from '../../run/start-conditions.js';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.js';
-import { type SweepIdentity, sweepId } from './identity.js';
-import type { ScenarioCopy } from './scenario-copy.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { isNewerFormat } from '../../cli/output/manifest.ts';
+import { commandShape } from '../../cli/repeating/recorded-command.ts';
+import { count, fitting, isObject, list, object, text } from '../../engine/shape.ts';
+import { fromFirstFormat, withStoredVerdict } from '../../migrations/journal.ts';
+import { areStartConditions } from '../../run/start-conditions.ts';
+import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { type SweepIdentity, sweepId } from './identity.ts';
+import type { ScenarioCopy } from './scenario-copy.ts';
 
 export interface JournalContent {
   readonly identity: SweepIdentity;

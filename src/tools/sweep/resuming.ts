@@ -4,13 +4,13 @@
  */
 
 import { join } from 'node:path';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { UsageError } from '../../cli/failure.js';
-import { counted } from '../../words/number.js';
-import { shellWord } from '../../words/shell.js';
-import { buildText, differences, isSameBuild, relabelled, type SweepIdentity, sweepId } from './identity.js';
-import { JOURNAL } from './journal.js';
-import type { JournalContent } from './read-journal.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { counted } from '../../words/number.ts';
+import { shellWord } from '../../words/shell.ts';
+import { buildText, differences, isSameBuild, relabelled, type SweepIdentity, sweepId } from './identity.ts';
+import { JOURNAL } from './journal.ts';
+import type { JournalContent } from './read-journal.ts';
 
 export interface ResumedSweep {
   readonly identity: SweepIdentity;

@@ -6,25 +6,25 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/assertions/repeat-command.js';
-import { fingerprint } from '../../host/files/fingerprints.js';
-import type { Input } from '../../host/files/identity.js';
-import type { SweepIdentity } from './identity.js';
-import { otherBuildOf } from './other-build.js';
+import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/assertions/repeat-command.ts';
+import { fingerprint } from '../../host/files/fingerprints.ts';
+import type { Input } from '../../host/files/identity.ts';
+import type { SweepIdentity } from './identity.ts';
+import { otherBuildOf } from './other-build.ts';
 
 export async function storedRepetition(run: RunToRepeat, identity: SweepIdentity): Promise<Repetition> {
   const otherBuild = otherBuildOf(identity);
   if (otherBuild !== undefined) return { missing: `the run was made by another build: etcdsim ${otherBuild}` };
-  const { repetitionOf } = await import('../../cli/assertions/repeat-command.js');
+  const { repetitionOf } = await import('../../cli/assertions/repeat-command.ts');
   return repetitionOf(run, await storedFiles(run, identity.origin!.inputs));
 }
 
 /** Recognises the files of a sweep by their content, wherever they lie. */
 async function storedFiles({ valid }: RunToRepeat, inputs: readonly Input[]): Promise<KnownFiles> {
   const [{ ModuleGraph }, { traceText }, { modelText }] = await Promise.all([
-    import('../../host/plug-ins/modules/index.js'),
-    import('../../host/files/trace-file.js'),
-    import('../../host/files/models.js'),
+    import('../../host/plug-ins/modules/index.ts'),
+    import('../../host/files/trace-file.ts'),
+    import('../../host/files/models.ts'),
   ]);
   const graph = new ModuleGraph();
   return {

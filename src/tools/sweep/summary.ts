@@ -1,11 +1,11 @@
 /* `summary.md` of a sweep: its conclusion, and for each metric a table of every cell's mean with its confidence interval. */
 
-import { summaries } from '../../analysis/sweep/summaries.js';
-import { failuresNote } from '../../explain/report/successful-latency.js';
-import { sweepAnswer } from '../../explain/sweep/sweep-answer.js';
-import { analysisOf, baselineIn, type SweptScenario } from '../../explain/sweep/swept-scenario.js';
-import { shortNames } from '../../report/cells.js';
-import { markdownTable, markdownText } from '../../report/markdown.js';
+import { summaries } from '../../analysis/sweep/summaries.ts';
+import { failuresNote } from '../../explain/report/successful-latency.ts';
+import { sweepAnswer } from '../../explain/sweep/sweep-answer.ts';
+import { analysisOf, baselineIn, type SweptScenario } from '../../explain/sweep/swept-scenario.ts';
+import { shortNames } from '../../report/cells.ts';
+import { markdownTable, markdownText } from '../../report/markdown.ts';
 import {
   censoringText,
   columnDecimals,
@@ -14,11 +14,11 @@ import {
   STAR_NOTE,
   unitSuffix,
   withInterval,
-} from '../../report/numbers.js';
-import { headlinesOf, inReadingOrder } from '../../run/measuring/metrics.js';
-import { sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import { inReadableUnits } from './text.js';
+} from '../../report/numbers.ts';
+import { headlinesOf, inReadingOrder } from '../../run/measuring/metrics.ts';
+import { sentences } from '../../words/list.ts';
+import { countText } from '../../words/number.ts';
+import { inReadableUnits } from './text.ts';
 
 /** Yields the text in pieces. @param asked the metrics of `--metrics`; default: the key metrics */
 export function* sweepSummary(swept: SweptScenario, asked: readonly string[] | undefined): Iterable<string> {

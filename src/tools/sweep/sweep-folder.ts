@@ -9,19 +9,19 @@
 import { existsSync } from 'node:fs';
 import { readFile, realpath, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { lockFolder } from '../../cli/output/folder-lock.js';
-import { machineJson } from '../../cli/output/manifest.js';
-import { makeFolder } from '../../cli/output/out-files.js';
-import { type ResultFiles, replaceResults } from '../../cli/output/out-folder/replace-results.js';
-import type { OutFolder } from '../../cli/output/results.js';
-import { writeWhole } from '../../cli/output/whole-file.js';
-import type { Invocation } from '../../cli/scenario-file.js';
-import { isSameBuild, type SweepIdentity, sweepId } from './identity.js';
-import { JOURNAL, type JournalHeader, journalText, SweepJournal, UNFINISHED } from './journal.js';
-import type { Part } from './parts.js';
-import { readJournal } from './read-journal.js';
-import { checkNothingUnfinished, type ResumedSweep, resumableRuns } from './resuming.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { lockFolder } from '../../cli/output/folder-lock.ts';
+import { machineJson } from '../../cli/output/manifest.ts';
+import { makeFolder } from '../../cli/output/out-files.ts';
+import { type ResultFiles, replaceResults } from '../../cli/output/out-folder/replace-results.ts';
+import type { OutFolder } from '../../cli/output/results.ts';
+import { writeWhole } from '../../cli/output/whole-file.ts';
+import type { Invocation } from '../../cli/scenario-file.ts';
+import { isSameBuild, type SweepIdentity, sweepId } from './identity.ts';
+import { JOURNAL, type JournalHeader, journalText, SweepJournal, UNFINISHED } from './journal.ts';
+import type { Part } from './parts.ts';
+import { readJournal } from './read-journal.ts';
+import { checkNothingUnfinished, type ResumedSweep, resumableRuns } from './resuming.ts';
 
 const MACHINE = 'machine.json';
 

@@ -3,20 +3,20 @@
  * no run. This file derives the view from the options of `sweep` and `merge`, and checks that the runs have the data for it.
  */
 
-import type { CellResult } from '../../analysis/judging/cell.js';
-import { LATENCIES } from '../../analysis/judging/harm.js';
-import { findBaseline } from '../../analysis/sweep/baseline.js';
-import { requireOtherFlag } from '../../cli/command.js';
-import { UsageError } from '../../cli/failure.js';
-import { checkLabels } from '../../cli/figure-labels.js';
-import { printStderr } from '../../cli/output/output.js';
-import type { ValidScenario } from '../../cli/scenario-file.js';
-import { isStacked } from '../../explain/sweep/breakdown-figure.js';
-import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/sweep/figure-layout.js';
-import { unitOf } from '../../explain/sweep/grid.js';
-import { firstVarying } from '../../explain/sweep/sweep-focus.js';
-import type { SweptScenario } from '../../explain/sweep/swept-scenario.js';
-import { hasSeries } from '../../run/measuring/outcomes.js';
+import type { CellResult } from '../../analysis/judging/cell.ts';
+import { LATENCIES } from '../../analysis/judging/harm.ts';
+import { findBaseline } from '../../analysis/sweep/baseline.ts';
+import { requireOtherFlag } from '../../cli/command.ts';
+import { UsageError } from '../../cli/failure.ts';
+import { checkLabels } from '../../cli/figure-labels.ts';
+import { printStderr } from '../../cli/output/output.ts';
+import type { ValidScenario } from '../../cli/scenario-file.ts';
+import { isStacked } from '../../explain/sweep/breakdown-figure.ts';
+import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/sweep/figure-layout.ts';
+import { unitOf } from '../../explain/sweep/grid.ts';
+import { firstVarying } from '../../explain/sweep/sweep-focus.ts';
+import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
+import { hasSeries } from '../../run/measuring/outcomes.ts';
 
 interface ViewOptions extends FigureLayout {
   readonly baseline?: string;

@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { positiveCount } from '../../cli/arguments.js';
-import { newCommand } from '../../cli/command.js';
-import { formatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { reportOption } from '../../cli/output/report-file.js';
+import { positiveCount } from '../../cli/arguments.ts';
+import { newCommand } from '../../cli/command.ts';
+import { formatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.ts';
+import { reportOption } from '../../cli/output/report-file.ts';
 
 /** `etcdsim verify SCENARIO`: the same scenario on real etcd. */
 export const verifyCommand = () =>

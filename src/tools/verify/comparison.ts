@@ -6,22 +6,22 @@
  * metric.
  */
 
-import { separateGroups } from '../../analysis/statistics/groups.js';
-import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../analysis/verify/agreement.js';
-import { type Allowance, allowanceOf, withStalls } from '../../analysis/verify/allowance.js';
-import { boundsOf, isOfStream, type MetricValues, seenOf, valuesOf } from '../../analysis/verify/observed.js';
-import { judgeSteps, type StepVerdict } from '../../analysis/verify/steps.js';
-import { explanationText } from '../../checking/history/index.js';
-import { baselineOf } from '../../run/impact/baseline.js';
-import type { ReproduceRow, RunGroup } from '../../run/result.js';
-import { median } from '../../run/statistics/statistics.js';
-import { millisecondsText } from '../../words/duration.js';
-import { percentText } from '../../words/number.js';
-import { checkAssertions, type RealAssertion } from './assertions.js';
-import { judgeRealHistory } from './history.js';
-import type { VerifyPlan } from './plan.js';
-import type { Trial } from './real/trial.js';
-import type { Simulated } from './simulation-worker.js';
+import { separateGroups } from '../../analysis/statistics/groups.ts';
+import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../analysis/verify/agreement.ts';
+import { type Allowance, allowanceOf, withStalls } from '../../analysis/verify/allowance.ts';
+import { boundsOf, isOfStream, type MetricValues, seenOf, valuesOf } from '../../analysis/verify/observed.ts';
+import { judgeSteps, type StepVerdict } from '../../analysis/verify/steps.ts';
+import { explanationText } from '../../checking/history/index.ts';
+import { baselineOf } from '../../run/impact/baseline.ts';
+import type { ReproduceRow, RunGroup } from '../../run/result.ts';
+import { median } from '../../run/statistics/statistics.ts';
+import { millisecondsText } from '../../words/duration.ts';
+import { percentText } from '../../words/number.ts';
+import { checkAssertions, type RealAssertion } from './assertions.ts';
+import { judgeRealHistory } from './history.ts';
+import type { VerifyPlan } from './plan.ts';
+import type { Trial } from './real/trial.ts';
+import type { Simulated } from './simulation-worker.ts';
 
 /** The comparison of one metric. Its status is `inconclusive` if the machine stalled or was saturated in every trial. */
 export interface VerifyRow

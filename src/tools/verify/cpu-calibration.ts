@@ -9,16 +9,16 @@
  */
 
 import { least, medianIndex, range } from 'd3-array';
-import { judgeValues, REPLICATIONS, ruleOf, TOLERANCES, valuesIn } from '../../analysis/verify/agreement.js';
-import { boundsOf, type MetricValues, valuesOf } from '../../analysis/verify/observed.js';
-import { changed } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
-import { durationText } from '../../words/duration.js';
-import { sentences } from '../../words/list.js';
-import { stallOf, troubleOf } from './comparison.js';
-import { isStartUp } from './feasible.js';
-import { type CpuCalibration, planOf, type VerifyPlan } from './plan.js';
-import type { Trial } from './real/trial.js';
+import { judgeValues, REPLICATIONS, ruleOf, TOLERANCES, valuesIn } from '../../analysis/verify/agreement.ts';
+import { boundsOf, type MetricValues, valuesOf } from '../../analysis/verify/observed.ts';
+import { changed } from '../../scenario/change.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
+import { durationText } from '../../words/duration.ts';
+import { sentences } from '../../words/list.ts';
+import { stallOf, troubleOf } from './comparison.ts';
+import { isStartUp } from './feasible.ts';
+import { type CpuCalibration, planOf, type VerifyPlan } from './plan.ts';
+import type { Trial } from './real/trial.ts';
 
 /** The two sides that a calibration compares. */
 export interface CalibrationSides {

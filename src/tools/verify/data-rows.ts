@@ -4,8 +4,8 @@
  */
 
 import { sum } from 'd3-array';
-import type { StepResults, StepVerdict } from '../../analysis/verify/steps.js';
-import type { TrialComparison, VerifyRow } from './comparison.js';
+import type { StepResults, StepVerdict } from '../../analysis/verify/steps.ts';
+import type { TrialComparison, VerifyRow } from './comparison.ts';
 
 /** The metrics, then each step, then each other problem. */
 export function dataRows({ rows, steps, trials, assertions }: TrialComparison, scenario: string): readonly VerifyRow[] {

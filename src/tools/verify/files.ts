@@ -3,21 +3,21 @@
  * A trial's *history* is every request with its response, as the linearizability checker reads it.
  */
 
-import type { RecordedOperation } from '../../checking/history/index.js';
-import { manifestJson } from '../../cli/output/manifest.js';
-import { version } from '../../cli/package-info.js';
-import { log } from '../../engine/index.js';
-import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
-import { csvOf } from '../../report/csv.js';
-import { toJson } from '../../report/json.js';
-import { colors } from '../../report/table.js';
-import { quantile } from '../../run/statistics/statistics.js';
-import { changed } from '../../scenario/change.js';
-import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.js';
-import { dataRows } from './data-rows.js';
-import type { Machine } from './machine.js';
-import type { VerifyPlan } from './plan.js';
-import { verifyText } from './text.js';
+import type { RecordedOperation } from '../../checking/history/index.ts';
+import { manifestJson } from '../../cli/output/manifest.ts';
+import { version } from '../../cli/package-info.ts';
+import { log } from '../../engine/index.ts';
+import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.ts';
+import { csvOf } from '../../report/csv.ts';
+import { toJson } from '../../report/json.ts';
+import { colors } from '../../report/table.ts';
+import { quantile } from '../../run/statistics/statistics.ts';
+import { changed } from '../../scenario/change.ts';
+import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.ts';
+import { dataRows } from './data-rows.ts';
+import type { Machine } from './machine.ts';
+import type { VerifyPlan } from './plan.ts';
+import { verifyText } from './text.ts';
 
 export function verifyCsv(rows: readonly VerifyRow[]): string {
   return csvOf(rows, {

@@ -1,5 +1,5 @@
-import { judgeEtcdHistory, type RecordedOperation } from '../../checking/history/index.js';
-import type { HistoryVerdict } from '../../checking/history/verdict.js';
+import { judgeEtcdHistory, type RecordedOperation } from '../../checking/history/index.ts';
+import type { HistoryVerdict } from '../../checking/history/verdict.ts';
 
 /** The limit for the search of a linearization. The search keeps every state that it has tried, so this bounds its memory too. */
 const limitFor = ({ length }: readonly unknown[]): number => 20_000 + 5 * length;

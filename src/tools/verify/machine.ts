@@ -10,21 +10,21 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { UsageError } from '../../cli/failure.js';
-import { ETCD_VERSIONS } from '../../model/etcd/index.js';
-import { KUBERNETES_VERSIONS } from '../../model/workload/apiserver/release.js';
-import { median } from '../../run/statistics/statistics.js';
-import { percentText } from '../../words/number.js';
-import type { GoPrograms } from './feasible.js';
-import { nowUs } from './real/clock.js';
-import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.js';
-import { TRACE_PROBE } from './real/disk.js';
-import { DRIVER_PROTOCOL } from './real/go-driver.js';
-import { watchCores } from './real/machine-watch.js';
-import { CONGESTION_CONTROL, PROBE, UNSHARE } from './real/namespaces.js';
-import { type CommandLine, cleanEnvironment, findProgram, isExecutable } from './real/processes.js';
-import { temporaryFolder } from './real/start-trial.js';
-import type { NetworkKind } from './real/trial.js';
+import { UsageError } from '../../cli/failure.ts';
+import { ETCD_VERSIONS } from '../../model/etcd/index.ts';
+import { KUBERNETES_VERSIONS } from '../../model/workload/apiserver/release.ts';
+import { median } from '../../run/statistics/statistics.ts';
+import { percentText } from '../../words/number.ts';
+import type { GoPrograms } from './feasible.ts';
+import { nowUs } from './real/clock.ts';
+import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.ts';
+import { TRACE_PROBE } from './real/disk.ts';
+import { DRIVER_PROTOCOL } from './real/go-driver.ts';
+import { watchCores } from './real/machine-watch.ts';
+import { CONGESTION_CONTROL, PROBE, UNSHARE } from './real/namespaces.ts';
+import { type CommandLine, cleanEnvironment, findProgram, isExecutable } from './real/processes.ts';
+import { temporaryFolder } from './real/start-trial.ts';
+import type { NetworkKind } from './real/trial.ts';
 
 /** A real program, and the simulated release that stands for it. */
 export interface Release {

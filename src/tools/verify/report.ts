@@ -5,16 +5,16 @@
  * that the comparison uses, and *milestones* are the stages of a control plane's start.
  */
 
-import { rangeOf } from '../../analysis/verify/agreement.js';
-import { type IntervalStats, intervalStatsOf } from '../../analysis/verify/observed.js';
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { ReportSection } from '../../explain/report/section.js';
-import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
-import type { TrialComparison } from './comparison.js';
-import type { VerifyPlan } from './plan.js';
-import { comparisonTable, conclusionOf, remarksOf, stepTable } from './text.js';
+import { rangeOf } from '../../analysis/verify/agreement.ts';
+import { type IntervalStats, intervalStatsOf } from '../../analysis/verify/observed.ts';
+import type { ReportOfCommand } from '../../explain/report/document.ts';
+import { RunList } from '../../explain/report/run-list.ts';
+import type { ReportSection } from '../../explain/report/section.ts';
+import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.ts';
+import { sentences } from '../../words/list.ts';
+import type { TrialComparison } from './comparison.ts';
+import type { VerifyPlan } from './plan.ts';
+import { comparisonTable, conclusionOf, remarksOf, stepTable } from './text.ts';
 
 const INTERVALS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
 const MAX_INTERVALS = 50;

@@ -3,18 +3,18 @@
  * *replication* (a run with its own random numbers), and returns the metrics that are also measured on the real servers.
  */
 
-import { type Allowance, withOverhead } from '../../analysis/verify/allowance.js';
+import { type Allowance, withOverhead } from '../../analysis/verify/allowance.ts';
 import {
   type IntervalStats,
   intervalStatsOf,
   type MetricValues,
   type StepAttempt,
   valuesOf,
-} from '../../analysis/verify/observed.js';
-import { OBSERVED_PARTS, observe, simulatedBaseline } from '../../analysis/verify/simulated.js';
-import { jobHandler } from '../../host/jobs/job.js';
-import { type SimulationJob, simulate } from '../../host/jobs/simulate.js';
-import type { RunResult } from '../../run/result.js';
+} from '../../analysis/verify/observed.ts';
+import { OBSERVED_PARTS, observe, simulatedBaseline } from '../../analysis/verify/simulated.ts';
+import { jobHandler } from '../../host/jobs/job.ts';
+import { type SimulationJob, simulate } from '../../host/jobs/simulate.ts';
+import type { RunResult } from '../../run/result.ts';
 
 export interface VerifyJob extends SimulationJob {
   /** The length of the intervals (`moments`) of the report's time series; undefined if they are not wanted. */

@@ -6,18 +6,18 @@
  * use.
  */
 
-import { withNote } from '../../analysis/judging/lost-work.js';
-import type { MetricOutcome } from '../../analysis/verify/agreement.js';
-import type { StepVerdict } from '../../analysis/verify/steps.js';
-import { boundText, significantDigitsText } from '../../report/numbers.js';
-import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
-import { millisecondsText } from '../../words/duration.js';
-import { listed, sentences } from '../../words/list.js';
-import { counted, countText, percentText } from '../../words/number.js';
-import type { RealAssertion } from './assertions.js';
-import { allowanceFor, type TrialComparison, type VerifyRow } from './comparison.js';
-import type { VerifyPlan } from './plan.js';
-import { durationCaveat, stepCells, stepMissText, stepRemarks } from './step-text.js';
+import { withNote } from '../../analysis/judging/lost-work.ts';
+import type { MetricOutcome } from '../../analysis/verify/agreement.ts';
+import type { StepVerdict } from '../../analysis/verify/steps.ts';
+import { boundText, significantDigitsText } from '../../report/numbers.ts';
+import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.ts';
+import { millisecondsText } from '../../words/duration.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { counted, countText, percentText } from '../../words/number.ts';
+import type { RealAssertion } from './assertions.ts';
+import { allowanceFor, type TrialComparison, type VerifyRow } from './comparison.ts';
+import type { VerifyPlan } from './plan.ts';
+import { durationCaveat, stepCells, stepMissText, stepRemarks } from './step-text.ts';
 
 /** What `verify` prints: the measured metrics beside the simulated ones, and the conclusion. */
 export function verifyText(

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { downtimeOf, type FailureRate } from '../../../src/analysis/drills/downtime.js';
-import type { DrillImpact } from '../../../src/analysis/drills/index.js';
-import { invoke } from '../../cli/invoke.js';
-import { PUTS, resolved } from '../../run/scenarios.js';
+import { downtimeOf, type FailureRate } from '../../../src/analysis/drills/downtime.ts';
+import type { DrillImpact } from '../../../src/analysis/drills/index.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { PUTS, resolved } from '../../run/scenarios.ts';
 
 const YEAR_MIN = 365.25 * 1440;
 const MEMBER: FailureRate = { kind: 'member', perYear: 12, repairSec: 86_400 };

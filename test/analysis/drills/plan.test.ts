@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { drills } from '../../../src/analysis/drills/index.js';
-import { planDrill } from '../../../src/analysis/drills/plan.js';
-import { doubledLoad, prepareForDrills } from '../../../src/analysis/drills/prepare.js';
-import { parseScenario } from '../../../src/scenario/index.js';
+import { drills } from '../../../src/analysis/drills/index.ts';
+import { planDrill } from '../../../src/analysis/drills/plan.ts';
+import { doubledLoad, prepareForDrills } from '../../../src/analysis/drills/prepare.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
 
 const scenario = (cluster: string, workload = '{ kind: open-loop, operations: put, rate: 50/s }', more = '') => ({
   text: `name: test\ncluster: ${cluster}\nworkload: ${workload}\n${more}`,

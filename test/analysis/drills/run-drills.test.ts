@@ -1,9 +1,9 @@
 // @module-tag long
 import { expect, it } from 'vitest';
-import { drillsNamed } from '../../../src/analysis/drills/index.js';
-import { firstReplications, Study } from '../../../src/host/jobs/study.js';
-import { runScenario } from '../../../src/run/run.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { drillsNamed } from '../../../src/analysis/drills/index.ts';
+import { firstReplications, Study } from '../../../src/host/jobs/study.ts';
+import { runScenario } from '../../../src/run/run.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const TEXT = `
 name: test

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { compareCells, compareValues } from '../../../src/analysis/judging/comparison.js';
-import { meaningOf } from '../../../src/analysis/judging/metric-meaning.js';
-import { Measurements } from '../../../src/run/measuring/measurements.js';
-import { RUN_METRICS } from '../../../src/run/measuring/metrics.js';
-import type { MetricMeaning } from '../../../src/run/result.js';
+import { compareCells, compareValues } from '../../../src/analysis/judging/comparison.ts';
+import { meaningOf } from '../../../src/analysis/judging/metric-meaning.ts';
+import { Measurements } from '../../../src/run/measuring/measurements.ts';
+import { RUN_METRICS } from '../../../src/run/measuring/metrics.ts';
+import type { MetricMeaning } from '../../../src/run/result.ts';
 
 describe('the outcome of a comparison', () => {
   const NONE = undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { conclusionOf, type Pair } from '../../../src/analysis/judging/conclusion.js';
+import { conclusionOf, type Pair } from '../../../src/analysis/judging/conclusion.ts';
 
 /** Compares design b with design a over five runs. @param half the half-width of the confidence interval */
 function pair(

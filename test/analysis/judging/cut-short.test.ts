@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { isCutShort } from '../../../src/analysis/judging/cut-short.js';
-import { withoutMisleadingInterval } from '../../../src/analysis/statistics/many-comparisons.js';
-import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/paired-differences.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
-import { runScenario } from '../../../src/run/index.js';
-import { madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { isCutShort } from '../../../src/analysis/judging/cut-short.ts';
+import { withoutMisleadingInterval } from '../../../src/analysis/statistics/many-comparisons.ts';
+import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/paired-differences.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { madeUpSweep } from '../../explain/sweep/made-up-sweep.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 test.each([
   [49, true],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.js';
-import { untilFailedCollector } from '../../../src/analysis/judging/early-stop.js';
-import { simulate } from '../../../src/host/jobs/simulate.js';
-import { Sample } from '../../../src/run/measuring/sample.js';
+import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.ts';
+import { untilFailedCollector } from '../../../src/analysis/judging/early-stop.ts';
+import { simulate } from '../../../src/host/jobs/simulate.ts';
+import { Sample } from '../../../src/run/measuring/sample.ts';
 
 const PUTS = `
 name: puts

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.js';
-import { lostWorkNote } from '../../../src/analysis/judging/lost-work.js';
-import { emptyFolder } from '../../cli/invoke.js';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.ts';
+import { lostWorkNote } from '../../../src/analysis/judging/lost-work.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 function noteOn(text: string, ...runs: readonly Record<string, number | object>[]): string {
   const assertion = readAssertion(text, { failures: ['leader-dies'], hasPlugIns: true }) as Assertion;

@@ -4,10 +4,10 @@ import {
   projectionWarnings,
   warningsOfRuns,
   worstProjectionWarnings,
-} from '../../../src/analysis/judging/projections.js';
-import { Observations } from '../../../src/model/observations.js';
-import { type RunResult, runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+} from '../../../src/analysis/judging/projections.ts';
+import { Observations } from '../../../src/model/observations.ts';
+import { type RunResult, runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 type Changes = Readonly<Record<string, string>>;
 

@@ -1,8 +1,8 @@
 import { range, zip } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import { compareRuns } from '../../../src/analysis/judging/paired-runs.js';
-import { ratioOfMeans } from '../../../src/analysis/judging/ratio.js';
-import { Stream } from '../../../src/engine/index.js';
+import { compareRuns } from '../../../src/analysis/judging/paired-runs.ts';
+import { ratioOfMeans } from '../../../src/analysis/judging/ratio.ts';
+import { Stream } from '../../../src/engine/index.ts';
 
 type Pair = [number, number];
 

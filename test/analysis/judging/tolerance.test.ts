@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type Assertion, type MeasuredValues, readAssertion } from '../../../src/analysis/judging/assertions.js';
-import { failedRuns, withoutAssertedRefusals } from '../../../src/analysis/judging/judgement.js';
-import { withFailureBounds } from '../../../src/analysis/judging/lost-work.js';
-import { judgeCells, runsToTolerate, toleratedFailures } from '../../../src/analysis/judging/tolerance.js';
+import { type Assertion, type MeasuredValues, readAssertion } from '../../../src/analysis/judging/assertions.ts';
+import { failedRuns, withoutAssertedRefusals } from '../../../src/analysis/judging/judgement.ts';
+import { withFailureBounds } from '../../../src/analysis/judging/lost-work.ts';
+import { judgeCells, runsToTolerate, toleratedFailures } from '../../../src/analysis/judging/tolerance.ts';
 
 const read = (text: string) => readAssertion(text, { failures: [] }) as Assertion;
 const GATE = read('leader_changes < 2 in 90% of runs');

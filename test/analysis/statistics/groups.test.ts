@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { estimateOf } from '../../../src/analysis/statistics/estimate.js';
-import { separateGroups } from '../../../src/analysis/statistics/groups.js';
-import { Stream } from '../../../src/engine/index.js';
+import { estimateOf } from '../../../src/analysis/statistics/estimate.ts';
+import { separateGroups } from '../../../src/analysis/statistics/groups.ts';
+import { Stream } from '../../../src/engine/index.ts';
 
 function poisson(draws: Stream, mean: number): number {
   let count = 0;

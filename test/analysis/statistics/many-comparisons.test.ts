@@ -5,11 +5,11 @@ import {
   atSignificanceLevel,
   isSignificant,
   withAdjustedIntervals,
-} from '../../../src/analysis/statistics/many-comparisons.js';
-import { type Stream, Streams } from '../../../src/engine/index.js';
-import type { DifferenceRow } from '../../../src/run/result.js';
-import { confidenceInterval } from '../../../src/run/statistics/statistics.js';
-import { studentTQuantile, studentTTail } from '../../../src/run/statistics/student-t.js';
+} from '../../../src/analysis/statistics/many-comparisons.ts';
+import { type Stream, Streams } from '../../../src/engine/index.ts';
+import type { DifferenceRow } from '../../../src/run/result.ts';
+import { confidenceInterval } from '../../../src/run/statistics/statistics.ts';
+import { studentTQuantile, studentTTail } from '../../../src/run/statistics/student-t.ts';
 
 describe("Student's t", () => {
   it.each([

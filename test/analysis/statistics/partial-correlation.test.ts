@@ -1,7 +1,7 @@
 import { range } from 'd3-array';
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
-import { partialRankCorrelation } from '../../../src/analysis/statistics/partial-correlation.js';
+import { partialRankCorrelation } from '../../../src/analysis/statistics/partial-correlation.ts';
 
 test('partial rank correlation matches the textbook formula for one control variable', () => {
   const [y, x, z] = [

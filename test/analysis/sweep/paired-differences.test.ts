@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { isSignificant } from '../../../src/analysis/statistics/many-comparisons.js';
-import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/paired-differences.js';
-import { differenceCsv, differenceText } from '../../../src/explain/sweep/difference-text.js';
-import { axisLabel } from '../../../src/report/cells.js';
-import { colors } from '../../../src/report/table.js';
-import { differenceFigure } from '../../../src/tools/compare/difference-figure.js';
-import { differenceMap } from '../../../src/tools/compare/difference-map.js';
-import { differenceSummary } from '../../../src/tools/compare/difference-summary.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { isSignificant } from '../../../src/analysis/statistics/many-comparisons.ts';
+import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/paired-differences.ts';
+import { differenceCsv, differenceText } from '../../../src/explain/sweep/difference-text.ts';
+import { axisLabel } from '../../../src/report/cells.ts';
+import { colors } from '../../../src/report/table.ts';
+import { differenceFigure } from '../../../src/tools/compare/difference-figure.ts';
+import { differenceMap } from '../../../src/tools/compare/difference-map.ts';
+import { differenceSummary } from '../../../src/tools/compare/difference-summary.ts';
 
 const AXIS = 'client.balancer';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { readPrecision } from '../../../src/analysis/sweep/precision.js';
-import { FIRST_REPLICATIONS, replicationsWanted, shortfalls } from '../../../src/analysis/sweep/replicate-until.js';
-import { type Stream, Streams } from '../../../src/engine/index.js';
-import { runSweep } from '../../../src/host/jobs/sweep.js';
-import { confidenceInterval } from '../../../src/run/index.js';
-import { PUTS } from '../../run/scenarios.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { readPrecision } from '../../../src/analysis/sweep/precision.ts';
+import { FIRST_REPLICATIONS, replicationsWanted, shortfalls } from '../../../src/analysis/sweep/replicate-until.ts';
+import { type Stream, Streams } from '../../../src/engine/index.ts';
+import { runSweep } from '../../../src/host/jobs/sweep.ts';
+import { confidenceInterval } from '../../../src/run/index.ts';
+import { PUTS } from '../../run/scenarios.ts';
 
 function result(replication: number, value: number, unit = 's'): CellResult {
   return { index: replication, cell: {}, replication, metrics: { total: { value, unit } } };

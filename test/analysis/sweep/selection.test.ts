@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type SelectionOptions, selectLowest, type WantedObservation } from '../../../src/analysis/sweep/selection.js';
-import { Streams } from '../../../src/engine/index.js';
+import { type SelectionOptions, selectLowest, type WantedObservation } from '../../../src/analysis/sweep/selection.ts';
+import { Streams } from '../../../src/engine/index.ts';
 
 /** Builds alternatives with the given means. Each value has noise shared across its replication, plus independent noise. */
 function noisy(means: readonly number[], { seed = '1', shared = 10, own = 1 } = {}) {

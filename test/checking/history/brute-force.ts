@@ -1,4 +1,4 @@
-import type { TimedOperation } from '../../../src/checking/history/sequential-model.js';
+import type { TimedOperation } from '../../../src/checking/history/sequential-model.ts';
 
 /**
  * Checks linearizability by its definition. It looks for an order of all operations that have a response, and some of the others,

@@ -4,10 +4,10 @@
  * With ETCDSIM_ALL_TESTS, there are 1,000 simulated histories and more damages, and the counts by kind are printed.
  */
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../../src/engine/index.js';
-import { RUNS_ALL_TESTS } from '../../all-tests.js';
-import { damagesOf } from './damage.js';
-import { realHistories, secondHalf, simulatedHistory, verdictOf } from './legal-histories.js';
+import { groupBy } from '../../../src/engine/index.ts';
+import { RUNS_ALL_TESTS } from '../../all-tests.ts';
+import { damagesOf } from './damage.ts';
+import { realHistories, secondHalf, simulatedHistory, verdictOf } from './legal-histories.ts';
 
 const SIMULATED = RUNS_ALL_TESTS ? 1000 : 40;
 const DAMAGED_HISTORIES = 40;

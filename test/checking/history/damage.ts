@@ -3,8 +3,8 @@
  *
  * The *kind* of a damage is the path of its field without positions, such as `range.kvs.version` or `watch events.events (dropped)`.
  */
-import { isSerializableRead } from '../../../src/checking/history/etcd-operation.js';
-import type { OperationHistory } from '../../../src/checking/index.js';
+import { isSerializableRead } from '../../../src/checking/history/etcd-operation.ts';
+import type { OperationHistory } from '../../../src/checking/index.ts';
 
 type Path = readonly (string | number)[];
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
-import type { RecordedOperation } from '../../../src/checking/index.js';
-import { ETCD_ERRORS, type Outcome, type Request } from '../../../src/model/api/index.js';
-import { MvccStore, withHeader } from '../../../src/model/etcd/storage/index.js';
+import type { RecordedOperation } from '../../../src/checking/index.ts';
+import { ETCD_ERRORS, type Outcome, type Request } from '../../../src/model/api/index.ts';
+import { MvccStore, withHeader } from '../../../src/model/etcd/storage/index.ts';
 
 /** A client's request and its timing. Times are relative, in the history's own unit. */
 export interface Plan {

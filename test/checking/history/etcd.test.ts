@@ -1,16 +1,16 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { TimedOperation } from '../../../src/checking/history/sequential-model.js';
+import type { TimedOperation } from '../../../src/checking/history/sequential-model.ts';
 import {
   explanationText,
   judgeEtcdHistory,
   type RecordedOperation,
   readJsonHistory,
-} from '../../../src/checking/index.js';
-import { MvccStore } from '../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { isLinearizableByForce } from './brute-force.js';
-import { answerOf, plan, runSequentially, withoutRevisions } from './etcd-histories.js';
+} from '../../../src/checking/index.ts';
+import { MvccStore } from '../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { isLinearizableByForce } from './brute-force.ts';
+import { answerOf, plan, runSequentially, withoutRevisions } from './etcd-histories.ts';
 
 /** Imitates a buggy member by changing one field of one response. */
 const mutation = fc.record({

@@ -7,7 +7,7 @@ import {
   judgeRegisters,
   readHistory,
   readJepsenLog,
-} from '../../../src/checking/index.js';
+} from '../../../src/checking/index.ts';
 
 const folder = join(process.env['ETCDSIM_REFERENCE'] ?? '', 'histories');
 const hasReference = process.env['ETCDSIM_REFERENCE'] !== undefined && existsSync(join(folder, 'verdicts.csv'));

@@ -4,14 +4,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { revisionOf } from '../../../src/checking/history/etcd-operation.js';
-import type { HistoryOptions } from '../../../src/checking/history/judge-etcd.js';
-import { explanationText, judgeHistory, type OperationHistory, readJsonHistory } from '../../../src/checking/index.js';
-import { Streams } from '../../../src/engine/index.js';
-import { readTextFile } from '../../../src/host/files/text-file.js';
-import { CHECKED_FAULTS } from '../../../src/search/members/drawn-faults.js';
-import { drawSchedule } from '../../../src/search/members/random-schedule.js';
-import { runSchedule } from '../../../src/search/members/run.js';
+import { revisionOf } from '../../../src/checking/history/etcd-operation.ts';
+import type { HistoryOptions } from '../../../src/checking/history/judge-etcd.ts';
+import { explanationText, judgeHistory, type OperationHistory, readJsonHistory } from '../../../src/checking/index.ts';
+import { Streams } from '../../../src/engine/index.ts';
+import { readTextFile } from '../../../src/host/files/text-file.ts';
+import { CHECKED_FAULTS } from '../../../src/search/members/drawn-faults.ts';
+import { drawSchedule } from '../../../src/search/members/random-schedule.ts';
+import { runSchedule } from '../../../src/search/members/run.ts';
 
 /** The operator's compactions and deletions are not in a history. */
 const ACTIONS = CHECKED_FAULTS.filter((name) => name !== 'compact' && name !== 'delete-keys');

@@ -6,12 +6,12 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { explanationText, judgeEtcdHistory, type RecordedOperation } from '../../../src/checking/index.js';
-import { ETCD_ERRORS, type RangeRequest, type Request } from '../../../src/model/api/index.js';
-import { MvccStore } from '../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { isLinearizableByForce } from './brute-force.js';
-import { answerOf, type Plan, plan, put, range, remove, runSequentially } from './etcd-histories.js';
+import { explanationText, judgeEtcdHistory, type RecordedOperation } from '../../../src/checking/index.ts';
+import { ETCD_ERRORS, type RangeRequest, type Request } from '../../../src/model/api/index.ts';
+import { MvccStore } from '../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { isLinearizableByForce } from './brute-force.ts';
+import { answerOf, type Plan, plan, put, range, remove, runSequentially } from './etcd-histories.ts';
 
 const write = (key: string): Request => ({ kind: 'put', key, value: { text: 'x', sizeBytes: 1 } });
 const erase = (key: string): Request => ({ kind: 'delete-range', key });

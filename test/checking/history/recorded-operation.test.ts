@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { judgeEtcdHistory, type RecordedOperation } from '../../../src/checking/index.js';
-import { ETCD_ERRORS } from '../../../src/model/api/index.js';
+import { judgeEtcdHistory, type RecordedOperation } from '../../../src/checking/index.ts';
+import { ETCD_ERRORS } from '../../../src/model/api/index.ts';
 
 /** Recorded on three members of etcd 3.6.14 with a quota of 400 KiB, under puts of 32 KB. */
 const HISTORY: readonly RecordedOperation[] = readFileSync(new URL('full-quota.jsonl', import.meta.url), 'utf8')

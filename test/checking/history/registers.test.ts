@@ -1,9 +1,9 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { explanationText, judgeRegisters, type RegisterRecord, readJepsenLog } from '../../../src/checking/index.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { isLinearizableByForce } from './brute-force.js';
+import { explanationText, judgeRegisters, type RegisterRecord, readJepsenLog } from '../../../src/checking/index.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { isLinearizableByForce } from './brute-force.ts';
 
 type RegisterOp = RegisterRecord['op'];
 

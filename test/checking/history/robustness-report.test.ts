@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type OperationHistory, readRobustnessReport } from '../../../src/checking/history/index.js';
-import { verdictOf } from './legal-histories.js';
+import { type OperationHistory, readRobustnessReport } from '../../../src/checking/history/index.ts';
+import { verdictOf } from './legal-histories.ts';
 
 /** The report of one client that makes these calls one after another. */
 function reportOf(...calls: object[]): OperationHistory {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { judgeLeases, judgeSessions, type RecordedOperation } from '../../../src/checking/index.js';
-import { ETCD_ERRORS, type KeyValue, type Outcome, type Request } from '../../../src/model/api/index.js';
+import { judgeLeases, judgeSessions, type RecordedOperation } from '../../../src/checking/index.ts';
+import { ETCD_ERRORS, type KeyValue, type Outcome, type Request } from '../../../src/model/api/index.ts';
 
 const SECOND = 1_000_000;
 const value = { text: 'x', sizeBytes: 1 };

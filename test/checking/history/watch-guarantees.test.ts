@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { judgeWatches, type RecordedWatch, type WatchObservation } from '../../../src/checking/index.js';
-import type { WatchEvent } from '../../../src/model/api/index.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
+import { judgeWatches, type RecordedWatch, type WatchObservation } from '../../../src/checking/index.ts';
+import type { WatchEvent } from '../../../src/model/api/index.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
 
 const put = (revision: number, key = 'a', text = `v${revision}`): WatchEvent => ({
   type: 'put',

@@ -4,13 +4,13 @@
  */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { RecordedOperation, RecordedWatch } from '../../../src/checking/index.js';
-import { ETCD_ERRORS, type Outcome, type Request, type WatchEvent } from '../../../src/model/api/index.js';
-import { MvccStore } from '../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { isLinearizableByForce } from './brute-force.js';
-import { answerOf, put, range, remove } from './etcd-histories.js';
-import { verdictOf } from './legal-histories.js';
+import type { RecordedOperation, RecordedWatch } from '../../../src/checking/index.ts';
+import { ETCD_ERRORS, type Outcome, type Request, type WatchEvent } from '../../../src/model/api/index.ts';
+import { MvccStore } from '../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { isLinearizableByForce } from './brute-force.ts';
+import { answerOf, put, range, remove } from './etcd-histories.ts';
+import { verdictOf } from './legal-histories.ts';
 
 const LEASE_ID = 7;
 const TTL_SEC = 3600;

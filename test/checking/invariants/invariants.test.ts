@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { invariants, SafetyMonitor, type Violation, ViolationError } from '../../../src/checking/index.js';
-import type { MemberEvent, RoleChange, SafetyChange } from '../../../src/model/etcd/index.js';
-import type { Entry } from '../../../src/model/raft/types.js';
+import { invariants, SafetyMonitor, type Violation, ViolationError } from '../../../src/checking/index.ts';
+import type { MemberEvent, RoleChange, SafetyChange } from '../../../src/model/etcd/index.ts';
+import type { Entry } from '../../../src/model/raft/types.ts';
 
 type Event = SafetyChange | RoleChange;
 

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { emptyFolder, inFolder, invoke } from '../invoke.js';
+import { emptyFolder, inFolder, invoke } from '../invoke.ts';
 
 const SCENARIO = `
 name: crash

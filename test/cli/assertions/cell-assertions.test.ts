@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../invoke.js';
+import { emptyFolder, invoke } from '../invoke.ts';
 
 /** Writes take about 24 ms at a delay of 5 ms, and 220 ms at 50 ms. */
 const SCENARIO = `

@@ -2,8 +2,8 @@
 // @module-tag long
 
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/index.js';
-import { invokeOn } from '../invoke-scenario.js';
+import { parseScenario, runScenario } from '../../../src/index.ts';
+import { invokeOn } from '../invoke-scenario.ts';
 
 const command = (name: string, scenario: string, ...args: readonly string[]) =>
   invokeOn(name, `name: case\n${scenario}`, '--jobs', '1', ...args);

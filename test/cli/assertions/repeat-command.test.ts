@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { runsToJudge } from '../../../src/cli/assertions/drill-assertions.js';
-import { loadScenario, readScenario } from '../../../src/cli/scenario-file.js';
-import type { CaseRuns } from '../../../src/host/jobs/study.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { emptyFolder, inFolder, inShell, invoke, type Outcome, typed } from '../invoke.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { runsToJudge } from '../../../src/cli/assertions/drill-assertions.ts';
+import { loadScenario, readScenario } from '../../../src/cli/scenario-file.ts';
+import type { CaseRuns } from '../../../src/host/jobs/study.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { emptyFolder, inFolder, inShell, invoke, type Outcome, typed } from '../invoke.ts';
 
 const SMALL = {
   name: 'small',

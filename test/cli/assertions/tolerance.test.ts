@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../invoke.js';
+import { emptyFolder, invoke } from '../invoke.ts';
 
 const SCENARIO = `
 name: few-writes

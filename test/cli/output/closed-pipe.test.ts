@@ -1,7 +1,7 @@
 // @module-tag bash
 
 import { expect, test } from 'vitest';
-import { inShell } from '../invoke.js';
+import { inShell } from '../invoke.ts';
 
 /** The exit code of a run with one crash, whose reader leaves before the verdict's cause is printed. */
 async function exitCodeWith(assertion: string): Promise<string> {

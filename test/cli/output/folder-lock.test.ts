@@ -2,8 +2,8 @@ import { existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockFolder } from '../../../src/cli/output/folder-lock.js';
-import { emptyFolder, invoke, start } from '../invoke.js';
+import { lockFolder } from '../../../src/cli/output/folder-lock.ts';
+import { emptyFolder, invoke, start } from '../invoke.ts';
 
 /* Two processes never write to the same folder, but a lock left by a dead process blocks nobody. */
 

@@ -4,8 +4,8 @@ import fs, { readFileSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { replaceResults } from '../../../src/cli/output/out-folder/replace-results.js';
-import { contentOf, emptyFolder, invoke, resultsIn } from '../invoke.js';
+import { replaceResults } from '../../../src/cli/output/out-folder/replace-results.ts';
+import { contentOf, emptyFolder, invoke, resultsIn } from '../invoke.ts';
 
 type FileFunctions = Record<string, (...args: unknown[]) => unknown>;
 

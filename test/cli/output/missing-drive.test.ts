@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { win32 } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkOutFolder } from '../../../src/cli/output/out-files.js';
-import { IS_POSIX } from '../../platform.js';
+import { checkOutFolder } from '../../../src/cli/output/out-files.ts';
+import { IS_POSIX } from '../../platform.ts';
 
 test('--out on a Windows drive that does not exist is refused', async () => {
   const drive = [...'QRSTUVWXYZ'].map((letter) => `${letter}:\\`).find((root) => !existsSync(root));

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { INVENTORY } from '../../../src/cli/output/out-folder/inventory.js';
-import { replaceResults } from '../../../src/cli/output/out-folder/replace-results.js';
-import { HAS_SYMLINKS, IS_POSIX } from '../../platform.js';
-import { STEP_DEADLINE_MS } from '../../set-up/deadlines.js';
-import { contentOf, emptyFolder, invoke, resultsIn, start } from '../invoke.js';
+import { INVENTORY } from '../../../src/cli/output/out-folder/inventory.ts';
+import { replaceResults } from '../../../src/cli/output/out-folder/replace-results.ts';
+import { HAS_SYMLINKS, IS_POSIX } from '../../platform.ts';
+import { STEP_DEADLINE_MS } from '../../set-up/deadlines.ts';
+import { contentOf, emptyFolder, invoke, resultsIn, start } from '../invoke.ts';
 
 const SMALL = ['hello', '--set', 'workload.count=5', '--jobs', '1'];
 const sweep = (out: string, ...more: string[]) =>

@@ -1,9 +1,9 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { styleOf, wrapped } from '../../../src/cli/output/output.js';
-import { sectionsText } from '../../../src/explain/report/section-text.js';
-import { renderTable } from '../../../src/report/table.js';
-import { formatScenarioError, parseScenario } from '../../../src/scenario/index.js';
-import { invoke } from '../invoke.js';
+import { styleOf, wrapped } from '../../../src/cli/output/output.ts';
+import { sectionsText } from '../../../src/explain/report/section-text.ts';
+import { renderTable } from '../../../src/report/table.ts';
+import { formatScenarioError, parseScenario } from '../../../src/scenario/index.ts';
+import { invoke } from '../invoke.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { embeddedPlugIns } from '../../../src/cli/output/report-file.js';
-import type { PlugInDescription } from '../../../src/host/plug-ins/index.js';
-import { emptyFolder } from '../invoke.js';
+import { embeddedPlugIns } from '../../../src/cli/output/report-file.ts';
+import type { PlugInDescription } from '../../../src/host/plug-ins/index.ts';
+import { emptyFolder } from '../invoke.ts';
 
 /** Whether a report can embed a plug-in that imports this name from etcdsim. */
 function canEmbed(name: string) {

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { junitXml } from '../../../src/report/junit.js';
-import { emptyFolder, inFolder, invoke } from '../invoke.js';
+import { junitXml } from '../../../src/report/junit.ts';
+import { emptyFolder, inFolder, invoke } from '../invoke.ts';
 
 const PASSING = junitXml([
   { name: 'earlier', cases: [{ name: 'errors = 0', skipped: undefined, failure: undefined }] },

@@ -3,11 +3,11 @@
 import { copyFileSync, existsSync, linkSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { JUNIT_FILE, writeSingleFile } from '../../../src/cli/output/single-file.js';
-import { PREDICTIONS_FILE } from '../../../src/tools/forecast/model-files.js';
-import { predictionsCsv } from '../../../src/tools/forecast/training/predictions.js';
-import { HAS_SYMLINKS } from '../../platform.js';
-import { contentOf, emptyFolder, inFolder, invoke } from '../invoke.js';
+import { JUNIT_FILE, writeSingleFile } from '../../../src/cli/output/single-file.ts';
+import { PREDICTIONS_FILE } from '../../../src/tools/forecast/model-files.ts';
+import { predictionsCsv } from '../../../src/tools/forecast/training/predictions.ts';
+import { HAS_SYMLINKS } from '../../platform.ts';
+import { contentOf, emptyFolder, inFolder, invoke } from '../invoke.ts';
 
 const RELEASED = resolve('test/released');
 const MEMBERS = join(RELEASED, '2.1.0-beb1b9aa/members.txt');

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, inFolder, invoke } from '../invoke.js';
+import { emptyFolder, inFolder, invoke } from '../invoke.ts';
 
 const SMALL = ['hello', '--set', 'count=3', '--expect', 'errors = 0'];
 

@@ -14,10 +14,10 @@ import {
 import { join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { writeWhole } from '../../../src/cli/output/whole-file.js';
-import { HAS_SYMLINKS } from '../../platform.js';
-import { execFileSync, spawn } from '../../processes.js';
-import { emptyFolder, inShell, invoke, start } from '../invoke.js';
+import { writeWhole } from '../../../src/cli/output/whole-file.ts';
+import { HAS_SYMLINKS } from '../../platform.ts';
+import { execFileSync, spawn } from '../../processes.ts';
+import { emptyFolder, inShell, invoke, start } from '../invoke.ts';
 
 /* Each test creates its own device nodes, pipes and links in a temporary folder. */
 

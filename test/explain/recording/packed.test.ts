@@ -1,10 +1,10 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { packForReport, packRecording, unpackRecording } from '../../../src/explain/recording/packed.js';
-import { thinnedRecording } from '../../../src/explain/recording/thinned.js';
-import { requestRates } from '../../../src/page/charts/request-rates.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
-import { recorded } from '../../page/recorded.js';
+import { packForReport, packRecording, unpackRecording } from '../../../src/explain/recording/packed.ts';
+import { thinnedRecording } from '../../../src/explain/recording/thinned.ts';
+import { requestRates } from '../../../src/page/charts/request-rates.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
+import { recorded } from '../../page/recorded.ts';
 
 const CRASH = `
 name: crash

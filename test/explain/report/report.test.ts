@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CONTENT_ID, type ReportContent } from '../../../src/explain/report/content.js';
-import { textOfRun } from '../../../src/explain/report/run-list.js';
-import { metricsTable } from '../../../src/explain/report/run-section.js';
-import { simulate } from '../../../src/page/simulate.js';
-import type { RunResult } from '../../../src/run/result.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { CONTENT_ID, type ReportContent } from '../../../src/explain/report/content.ts';
+import { textOfRun } from '../../../src/explain/report/run-list.ts';
+import { metricsTable } from '../../../src/explain/report/run-section.ts';
+import { simulate } from '../../../src/page/simulate.ts';
+import type { RunResult } from '../../../src/run/result.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const SMALL = ['--set', 'workload.count=20'];
 

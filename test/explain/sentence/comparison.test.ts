@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readScenario } from '../../../src/explain/read-scenario.js';
-import { captionOf, differingWords } from '../../../src/explain/sentence/comparison.js';
+import { readScenario } from '../../../src/explain/read-scenario.ts';
+import { captionOf, differingWords } from '../../../src/explain/sentence/comparison.ts';
 
 function settingsWith(path: string, value: string) {
   const text = 'name: sides\nworkload: { kind: open-loop, operations: put, rate: 5/s, count: 400 }';

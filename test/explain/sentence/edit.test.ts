@@ -1,14 +1,14 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { additionsTo } from '../../../src/explain/sentence/additions.js';
-import type { Control, MenuChoice, Sentence } from '../../../src/explain/sentence/control.js';
-import type { DescribedScenario } from '../../../src/explain/sentence/described.js';
-import { applyEdits, type Edit } from '../../../src/explain/sentence/edit.js';
-import { withValidSweep } from '../../../src/explain/sentence/mend.js';
-import { valueAfter } from '../../../src/explain/sentence/number-control.js';
-import { plainText, sentenceOf } from '../../../src/explain/sentence/sentence.js';
-import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
-import { read, SHIPPED } from './shipped.js';
+import { additionsTo } from '../../../src/explain/sentence/additions.ts';
+import type { Control, MenuChoice, Sentence } from '../../../src/explain/sentence/control.ts';
+import type { DescribedScenario } from '../../../src/explain/sentence/described.ts';
+import { applyEdits, type Edit } from '../../../src/explain/sentence/edit.ts';
+import { withValidSweep } from '../../../src/explain/sentence/mend.ts';
+import { valueAfter } from '../../../src/explain/sentence/number-control.ts';
+import { plainText, sentenceOf } from '../../../src/explain/sentence/sentence.ts';
+import { SHIPPED_CHOICES } from '../../../src/scenario/index.ts';
+import { read, SHIPPED } from './shipped.ts';
 
 interface Offer {
   readonly control: Control;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withValidSweep } from '../../../src/explain/sentence/mend.js';
+import { withValidSweep } from '../../../src/explain/sentence/mend.ts';
 
 const scenario = (sweep: string) => `name: page
 cluster: { members: 3 }

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { additionsTo } from '../../../src/explain/sentence/additions.js';
-import type { ChoiceInput, Control, NumberInput } from '../../../src/explain/sentence/control.js';
-import { applyEdits } from '../../../src/explain/sentence/edit.js';
-import { plainText, sentenceOf } from '../../../src/explain/sentence/sentence.js';
-import { balancers } from '../../../src/model/client/balancers/index.js';
-import { faults } from '../../../src/model/faults/index.js';
-import { workloads } from '../../../src/model/workload/index.js';
-import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
-import { read, SHIPPED } from './shipped.js';
+import { additionsTo } from '../../../src/explain/sentence/additions.ts';
+import type { ChoiceInput, Control, NumberInput } from '../../../src/explain/sentence/control.ts';
+import { applyEdits } from '../../../src/explain/sentence/edit.ts';
+import { plainText, sentenceOf } from '../../../src/explain/sentence/sentence.ts';
+import { balancers } from '../../../src/model/client/balancers/index.ts';
+import { faults } from '../../../src/model/faults/index.ts';
+import { workloads } from '../../../src/model/workload/index.ts';
+import { SHIPPED_CHOICES } from '../../../src/scenario/index.ts';
+import { read, SHIPPED } from './shipped.ts';
 
 function say(text: string): string {
   const { settings, data } = read(text);

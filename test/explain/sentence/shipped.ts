@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { type ParseOptions, parseScenario } from '../../../src/scenario/index.js';
+import { type ParseOptions, parseScenario } from '../../../src/scenario/index.ts';
 
 const FOLDERS = ['scenarios', 'scenarios/reproduce'];
 

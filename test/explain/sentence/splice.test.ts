@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { withoutValue, withWritten } from '../../../src/explain/sentence/splice.js';
-import { formatPath, type KeyPath, parsePath, valueAt, withValueAt } from '../../../src/scenario/path.js';
-import { SHIPPED } from './shipped.js';
+import { withoutValue, withWritten } from '../../../src/explain/sentence/splice.ts';
+import { formatPath, type KeyPath, parsePath, valueAt, withValueAt } from '../../../src/scenario/path.ts';
+import { SHIPPED } from './shipped.ts';
 
 const FILE = `name: test # what it is called
 

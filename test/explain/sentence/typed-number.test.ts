@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { NumberInput } from '../../../src/explain/sentence/control.js';
-import { applyEdits, withEdits } from '../../../src/explain/sentence/edit.js';
-import { valueAfter } from '../../../src/explain/sentence/number-control.js';
-import { sentenceOf } from '../../../src/explain/sentence/sentence.js';
-import { checkTypedNumber, typedValue } from '../../../src/explain/sentence/typed-number.js';
-import { read, SHIPPED } from './shipped.js';
+import type { NumberInput } from '../../../src/explain/sentence/control.ts';
+import { applyEdits, withEdits } from '../../../src/explain/sentence/edit.ts';
+import { valueAfter } from '../../../src/explain/sentence/number-control.ts';
+import { sentenceOf } from '../../../src/explain/sentence/sentence.ts';
+import { checkTypedNumber, typedValue } from '../../../src/explain/sentence/typed-number.ts';
+import { read, SHIPPED } from './shipped.ts';
 
 const inputIn = (unit: string): NumberInput => ({
   kind: 'number',

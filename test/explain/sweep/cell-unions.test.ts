@@ -1,8 +1,8 @@
 /* Tests how a sweep's headline names a set of cells, and which set it is about. */
 
 import { expect, test } from 'vitest';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 const LOSS = 'network.members.egress.loss';
 

@@ -4,16 +4,16 @@
 
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { compareAlong, type Outcome } from '../../../src/analysis/judging/comparison.js';
-import { comparisonTable } from '../../../src/explain/sweep/comparison-table.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import type { MetricValue } from '../../../src/run/index.js';
-import { declarationOf } from '../../../src/run/measuring/metrics.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { compareAlong, type Outcome } from '../../../src/analysis/judging/comparison.ts';
+import { comparisonTable } from '../../../src/explain/sweep/comparison-table.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import type { MetricValue } from '../../../src/run/index.ts';
+import { declarationOf } from '../../../src/run/measuring/metrics.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const METRICS = ['wait_mean', 'throughput', 'errors', 'acknowledged_writes', 'time_to_quota', 'request_share_m1'];
 const DISKS = ['ssd', 'gp3', 'gp2', 'slow'];

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { runSweep } from '../../../src/library.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { DISK, madeUpSweep } from './made-up-sweep.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { runSweep } from '../../../src/library.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { DISK, madeUpSweep } from './made-up-sweep.ts';
 
 /** The note of a sweep in which m1 differs from m2 and m3. @param leaders by disk, then by replication */
 function noteWith(leaders: Readonly<Record<string, readonly string[]>>): string {

@@ -1,10 +1,10 @@
 /* The report of a sweep in which pick leader gains much if m1 leads, and nothing if the distant m3 leads. */
 
 import { expect, test } from 'vitest';
-import { focusOf } from '../../../src/explain/sweep/sweep-focus.js';
-import { sweepReport } from '../../../src/explain/sweep/sweep-report.js';
-import { valueAxis } from '../../../src/report/figures/axis.js';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
+import { focusOf } from '../../../src/explain/sweep/sweep-focus.ts';
+import { sweepReport } from '../../../src/explain/sweep/sweep-report.ts';
+import { valueAxis } from '../../../src/report/figures/axis.ts';
+import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 const LEADER = 'cluster.leader';
 const AXES = {

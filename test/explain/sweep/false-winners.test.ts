@@ -1,13 +1,13 @@
 /* An A/A test: sweeps that compare two equal designs must rarely name a winner, although etcdsim chooses the headline's metric. */
 
 import { expect, test } from 'vitest';
-import { withHarmTotals } from '../../../src/analysis/judging/harm.js';
-import { comparisonTable } from '../../../src/explain/sweep/comparison-table.js';
-import { comparisonsOf, undecidedRow, winnerOf } from '../../../src/explain/sweep/sweep-comparison.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { parseScenario, runScenario } from '../../../src/library.js';
-import type { SweepAxis } from '../../../src/scenario/config.js';
-import { DISK, madeUpSweep } from './made-up-sweep.js';
+import { withHarmTotals } from '../../../src/analysis/judging/harm.ts';
+import { comparisonTable } from '../../../src/explain/sweep/comparison-table.ts';
+import { comparisonsOf, undecidedRow, winnerOf } from '../../../src/explain/sweep/sweep-comparison.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { parseScenario, runScenario } from '../../../src/library.ts';
+import type { SweepAxis } from '../../../src/scenario/config.ts';
+import { DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const COMMON = `name: equal
 cluster: { members: 3, leader: m1 }

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { type FigureLayout, resolveLayout } from '../../../src/explain/sweep/figure-layout.js';
-import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
-import { BREAKDOWN_TITLES } from '../../../src/explain/why/breakdown.js';
-import type { CategoryFigureSpec } from '../../../src/report/figures/bar-figure.js';
-import { cdfFigure } from '../../../src/report/figures/cdf.js';
-import { figureSvg, paperSvg } from '../../../src/report/figures/figure.js';
-import type { StackFigureSpec } from '../../../src/report/figures/stack-figure.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
+import { type FigureLayout, resolveLayout } from '../../../src/explain/sweep/figure-layout.ts';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.ts';
+import { BREAKDOWN_TITLES } from '../../../src/explain/why/breakdown.ts';
+import type { CategoryFigureSpec } from '../../../src/report/figures/bar-figure.ts';
+import { cdfFigure } from '../../../src/report/figures/cdf.ts';
+import { figureSvg, paperSvg } from '../../../src/report/figures/figure.ts';
+import type { StackFigureSpec } from '../../../src/report/figures/stack-figure.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const BOTH = ['round-robin', 'pick-leader'];
 const VERSION = 'cluster.version';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { FigureLayout } from '../../../src/explain/sweep/figure-layout.js';
-import { sweepFigure, sweepRatioFigure } from '../../../src/explain/sweep/sweep-report.js';
-import { figureSvg, paperSvg } from '../../../src/report/figures/figure.js';
-import type { HeatMapSpec } from '../../../src/report/figures/heat-map.js';
-import type { PanelFigureSpec } from '../../../src/report/figures/line-figure.js';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
+import type { FigureLayout } from '../../../src/explain/sweep/figure-layout.ts';
+import { sweepFigure, sweepRatioFigure } from '../../../src/explain/sweep/sweep-report.ts';
+import { figureSvg, paperSvg } from '../../../src/report/figures/figure.ts';
+import type { HeatMapSpec } from '../../../src/report/figures/heat-map.ts';
+import type { PanelFigureSpec } from '../../../src/report/figures/line-figure.ts';
+import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 const MEMBERS = 'cluster.members';
 const SWEEP = madeUpSweep(

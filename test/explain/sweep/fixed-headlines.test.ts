@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a plain script
 import { FIXED_SWEEPS, headlineOf } from '../../../scripts/comparing/headlines.mjs';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 interface RightHeadline {
   readonly metric: string;

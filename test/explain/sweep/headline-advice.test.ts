@@ -1,9 +1,9 @@
 /* The metric that a headline is about, and the advice that follows a comparison without a winner. */
 
 import { expect, test } from 'vitest';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 const BALANCERS = { [BALANCER]: ['round-robin', 'pick-leader'] };
 

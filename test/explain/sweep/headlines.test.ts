@@ -1,12 +1,12 @@
 // @module-tag long
 
 import { describe, expect, test } from 'vitest';
-import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.js';
-import { plainAxes } from '../../../src/explain/sweep/axis-words.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { firstVarying } from '../../../src/explain/sweep/sweep-focus.js';
-import { invoke } from '../../cli/invoke.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
+import { type Assertion, readAssertion } from '../../../src/analysis/judging/assertions.ts';
+import { plainAxes } from '../../../src/explain/sweep/axis-words.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { firstVarying } from '../../../src/explain/sweep/sweep-focus.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const NODES = 'workload.nodes';
 const asserted = (...texts: readonly string[]) =>

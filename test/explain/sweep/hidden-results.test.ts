@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { harmMetricsOf, withHarmTotals } from '../../../src/analysis/judging/harm.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { DISK, madeUpSweep } from './made-up-sweep.js';
+import { harmMetricsOf, withHarmTotals } from '../../../src/analysis/judging/harm.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const DISKS = { [DISK]: ['ssd', 'slow'] };
 

@@ -2,12 +2,12 @@
 
 import { range } from 'd3-array';
 import { expect, test } from 'vitest';
-import { comparisonTable } from '../../../src/explain/sweep/comparison-table.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { terminalTable } from '../../../src/explain/sweep/terminal-table.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
+import { comparisonTable } from '../../../src/explain/sweep/comparison-table.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { terminalTable } from '../../../src/explain/sweep/terminal-table.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
 
 /** Round robin's value, and what pick leader saves. A noisy gain varies so much between replications that it is not significant. */
 type Row = readonly [roundRobin: number, gain: number, isNoisy?: 'noisy'];

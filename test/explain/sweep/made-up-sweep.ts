@@ -1,6 +1,6 @@
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { declarationOf } from '../../../src/run/measuring/metrics.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { declarationOf } from '../../../src/run/measuring/metrics.ts';
 
 export const DELAY = 'network.members.egress.delay';
 export const BALANCER = 'client.balancer';

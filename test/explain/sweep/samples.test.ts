@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { sweepReport } from '../../../src/explain/sweep/sweep-report.js';
-import type { FigureSpec } from '../../../src/run/result.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { sweepReport } from '../../../src/explain/sweep/sweep-report.ts';
+import type { FigureSpec } from '../../../src/run/result.ts';
 
 const DELAY = 'network.members.egress.delay';
 const SIZE = 'workload.value-size';

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { sweepFigure, sweepRatioFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { choicesWith } from '../../../src/host/plug-ins/index.js';
-import { paperSvg } from '../../../src/report/figures/figure.js';
-import { colors } from '../../../src/report/table.js';
-import { printedSweep } from '../../../src/tools/sweep/printed.js';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { sweepFigure, sweepRatioFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { choicesWith } from '../../../src/host/plug-ins/index.ts';
+import { paperSvg } from '../../../src/report/figures/figure.ts';
+import { colors } from '../../../src/report/table.ts';
+import { printedSweep } from '../../../src/tools/sweep/printed.ts';
+import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 /** A sweep whose `wait_mean` is 500 ms in the first cell, and 20 ms more in each further cell. */
 function sweepWith(

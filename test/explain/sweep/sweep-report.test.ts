@@ -1,14 +1,14 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import type { ReportSection } from '../../../src/explain/report/section.js';
-import { comparisonTablesText } from '../../../src/explain/report/section-text.js';
-import { comparisonTable } from '../../../src/explain/sweep/comparison-table.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.js';
-import { sweepFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.js';
-import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figures/figure.js';
-import { colors } from '../../../src/report/table.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
+import type { ReportSection } from '../../../src/explain/report/section.ts';
+import { comparisonTablesText } from '../../../src/explain/report/section-text.ts';
+import { comparisonTable } from '../../../src/explain/sweep/comparison-table.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.ts';
+import { sweepFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.ts';
+import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figures/figure.ts';
+import { colors } from '../../../src/report/table.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const NOISE = [0.3, -0.4, 0.1];
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 const BALANCERS = ['round-robin', 'pick-leader'];
 

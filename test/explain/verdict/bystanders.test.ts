@@ -1,7 +1,7 @@
 /* A verdict neither blames nor praises a step that only shifts the random numbers, or that changes one or two requests. */
 // @module-tag long
 import { expect, test } from 'vitest';
-import { explainRun, parseScenario } from '../../../src/index.js';
+import { explainRun, parseScenario } from '../../../src/index.ts';
 
 const PUTS = `
 name: plan

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { verdictOf } from '../../../src/explain/verdict/verdict.js';
-import { durationText } from '../../../src/words/duration.js';
-import { countText, countWord } from '../../../src/words/number.js';
-import type { recorded } from '../../page/recorded.js';
+import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
+import { durationText } from '../../../src/words/duration.ts';
+import { countText, countWord } from '../../../src/words/number.ts';
+import type { recorded } from '../../page/recorded.ts';
 
 export type Run = ReturnType<typeof recorded>;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { distanceChange } from '../../../src/explain/sentence/comparison.js';
-import { differenceVerdict } from '../../../src/explain/verdict/difference.js';
-import { durationText } from '../../../src/words/duration.js';
-import { recorded } from '../../page/recorded.js';
+import { distanceChange } from '../../../src/explain/sentence/comparison.ts';
+import { differenceVerdict } from '../../../src/explain/verdict/difference.ts';
+import { durationText } from '../../../src/words/duration.ts';
+import { recorded } from '../../page/recorded.ts';
 
 const START = 'name: start\ncluster: { leader: m1 }\nworkload: { kind: kube-apiserver-init }\n';
 const DELAY = 'network.members.egress.delay';

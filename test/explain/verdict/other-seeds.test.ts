@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 const withFault = (fault: string): string => `
 name: transfer

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { intervalText, meanTexts, needsMoreRuns, pairedResultOf } from '../../../src/explain/verdict/paired-result.js';
+import { intervalText, meanTexts, needsMoreRuns, pairedResultOf } from '../../../src/explain/verdict/paired-result.ts';
 
 const reference = [100, 110, 90, 105, 95];
 

@@ -2,7 +2,7 @@
 // @module-tag long
 
 import { expect, test } from 'vitest';
-import { explainRun, parseScenario } from '../../../src/index.js';
+import { explainRun, parseScenario } from '../../../src/index.ts';
 
 const CLUSTER = `
 name: incident

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { verdictOf } from '../../../src/explain/verdict/verdict.js';
-import { recorded } from '../../page/recorded.js';
-import { SHIPPED } from '../sentence/shipped.js';
+import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
+import { recorded } from '../../page/recorded.ts';
+import { SHIPPED } from '../sentence/shipped.ts';
 
 const PARTITION = '{ at: 3s, action: partition, from: peers, target: m2, for: 30s }';
 

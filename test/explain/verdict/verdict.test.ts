@@ -2,12 +2,12 @@
 import { readdirSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { verdictOf } from '../../../src/explain/verdict/verdict.js';
-import { randomSettings, SMALL } from '../../page/random-runs.js';
-import { recorded } from '../../page/recorded.js';
-import { SEEDS } from '../../seeds.js';
-import { SHIPPED } from '../sentence/shipped.js';
-import { expectVerdict, falseClaims, type Run } from './claims.js';
+import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
+import { randomSettings, SMALL } from '../../page/random-runs.ts';
+import { recorded } from '../../page/recorded.ts';
+import { SEEDS } from '../../seeds.ts';
+import { SHIPPED } from '../sentence/shipped.ts';
+import { expectVerdict, falseClaims, type Run } from './claims.ts';
 
 /* The verdicts of the built-in scenarios are checked together with their golden files: see test/golden. */
 

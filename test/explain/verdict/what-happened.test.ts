@@ -1,10 +1,10 @@
 /* Tests that a verdict says what happened to the requests, and how its counts relate to the metrics. */
 
 import { describe, expect, test } from 'vitest';
-import { keyMetricsOf } from '../../../src/explain/verdict/key-metrics.js';
-import { verdictOf } from '../../../src/explain/verdict/verdict.js';
-import { explainRun, parseScenario } from '../../../src/index.js';
-import { recorded } from '../../page/recorded.js';
+import { keyMetricsOf } from '../../../src/explain/verdict/key-metrics.ts';
+import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
+import { explainRun, parseScenario } from '../../../src/index.ts';
+import { recorded } from '../../page/recorded.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder } from '../../cli/invoke.js';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 const ZONES = 'network: { zones: { rtt: 2ms, spread: [a, b, c] } }';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { stuckWritesOf } from '../../../src/explain/why/blocked-writes.js';
-import { recorded } from '../../page/recorded.js';
+import { stuckWritesOf } from '../../../src/explain/why/blocked-writes.ts';
+import { recorded } from '../../page/recorded.ts';
 
 const WRITES = `
 name: stuck

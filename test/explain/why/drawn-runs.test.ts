@@ -4,17 +4,17 @@
 import { sum } from 'd3-array';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requestStory } from '../../../src/explain/why/request-story.js';
-import type { Wait } from '../../../src/explain/why/wait-chain.js';
-import { followRequest } from '../../../src/page/stage/followed-request.js';
-import { Ways } from '../../../src/page/stage/ways.js';
-import { attemptsOf } from '../../../src/run/recording/attempts.js';
-import { faultSpans } from '../../../src/run/recording/fault-spans.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
-import { durationText } from '../../../src/words/duration.js';
-import { recorded } from '../../page/recorded.js';
-import { SEEDS } from '../../seeds.js';
-import { isBorneOut, notableRows } from './true-waits.js';
+import { requestStory } from '../../../src/explain/why/request-story.ts';
+import type { Wait } from '../../../src/explain/why/wait-chain.ts';
+import { followRequest } from '../../../src/page/stage/followed-request.ts';
+import { Ways } from '../../../src/page/stage/ways.ts';
+import { attemptsOf } from '../../../src/run/recording/attempts.ts';
+import { faultSpans } from '../../../src/run/recording/fault-spans.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
+import { durationText } from '../../../src/words/duration.ts';
+import { recorded } from '../../page/recorded.ts';
+import { SEEDS } from '../../seeds.ts';
+import { isBorneOut, notableRows } from './true-waits.ts';
 
 const BASE = `
 name: drawn

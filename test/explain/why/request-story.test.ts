@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { thinnedRecording } from '../../../src/explain/recording/thinned.js';
-import { requestStory } from '../../../src/explain/why/request-story.js';
-import { requestRates } from '../../../src/page/charts/request-rates.js';
-import { attemptsOf } from '../../../src/run/recording/attempts.js';
-import { slowestRequest } from '../../../src/run/recording/counted.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
-import { recorded } from '../../page/recorded.js';
+import { thinnedRecording } from '../../../src/explain/recording/thinned.ts';
+import { requestStory } from '../../../src/explain/why/request-story.ts';
+import { requestRates } from '../../../src/page/charts/request-rates.ts';
+import { attemptsOf } from '../../../src/run/recording/attempts.ts';
+import { slowestRequest } from '../../../src/run/recording/counted.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
+import { recorded } from '../../page/recorded.ts';
 
 const WRITES = `
 name: held-up

@@ -1,9 +1,9 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { leaderChange } from '../../../src/explain/why/leader-change.js';
-import { storyOf } from '../../../src/explain/why/story.js';
-import { recorded } from '../../page/recorded.js';
-import { SHIPPED } from '../sentence/shipped.js';
+import { leaderChange } from '../../../src/explain/why/leader-change.ts';
+import { storyOf } from '../../../src/explain/why/story.ts';
+import { recorded } from '../../page/recorded.ts';
+import { SHIPPED } from '../sentence/shipped.ts';
 
 function told(name: string, settings: Readonly<Record<string, string>> = {}): readonly string[] {
   return storyOf(recorded(SHIPPED.get(name)!, settings).recording).map(({ text }) => text);

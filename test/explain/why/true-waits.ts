@@ -1,9 +1,9 @@
 /* What the tests of the request dialog share: which requests to open, and whether a recording bears out a row. */
 
-import type { Wait } from '../../../src/explain/why/wait-chain.js';
-import { attemptsOf } from '../../../src/run/recording/attempts.js';
-import { slowestRequest } from '../../../src/run/recording/counted.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
+import type { Wait } from '../../../src/explain/why/wait-chain.ts';
+import { attemptsOf } from '../../../src/run/recording/attempts.ts';
+import { slowestRequest } from '../../../src/run/recording/counted.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
 
 /** The rows of the slowest request, and of the first one with each combination of kind, member, error and sort of attempts. */
 export function notableRows(recording: Recording): number[] {

@@ -1,9 +1,9 @@
-import type { DrillImpact } from '../../../src/analysis/drills/index.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { summaryOf } from '../../../src/tools/drill/summary.js';
-import { drillVerdict } from '../../../src/tools/drill/verdict.js';
-import { rowsWith } from '../../tools/drill/made-up-drill.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from '../sweep/made-up-sweep.js';
+import type { DrillImpact } from '../../../src/analysis/drills/index.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { summaryOf } from '../../../src/tools/drill/summary.ts';
+import { drillVerdict } from '../../../src/tools/drill/verdict.ts';
+import { rowsWith } from '../../tools/drill/made-up-drill.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from '../sweep/made-up-sweep.ts';
 
 const TWO = ['round-robin', 'pick-leader'];
 const DELAYS = ['0ms', '10ms', '20ms'];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { patternsText, UNPRINTED } from './patterns.js';
+import { patternsText, UNPRINTED } from './patterns.ts';
 
 /*
  * Covers every sentence that explains a run, a sweep or a drill, with counts of zero, one, two and many. After changing the

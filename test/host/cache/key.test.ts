@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { keyOf } from '../../../src/host/cache/key.js';
-import { withTrace } from '../../../src/host/files/trace-file.js';
-import { InvalidScenario, parseScenario, SHIPPED_CHOICES } from '../../../src/scenario/index.js';
-import { emptyFolder } from '../../empty-folder.js';
+import { keyOf } from '../../../src/host/cache/key.ts';
+import { withTrace } from '../../../src/host/files/trace-file.ts';
+import { InvalidScenario, parseScenario, SHIPPED_CHOICES } from '../../../src/scenario/index.ts';
+import { emptyFolder } from '../../empty-folder.ts';
 
 function key(text: string, asked = {}, folder = 'scenarios') {
   const parsed = parseScenario(text, 'a.yaml', { sweep: 'ignored' });

@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { countsOf, openCache } from '../../../src/host/cache/cache.js';
-import { runSweep as sweep } from '../../../src/host/jobs/sweep.js';
-import { loadPlugIns } from '../../../src/host/plug-ins/index.js';
-import { parseScenario, runScenario, runSweep } from '../../../src/library.js';
-import { emptyFolder } from '../../empty-folder.js';
-import { writeFiles } from '../../files.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { countsOf, openCache } from '../../../src/host/cache/cache.ts';
+import { runSweep as sweep } from '../../../src/host/jobs/sweep.ts';
+import { loadPlugIns } from '../../../src/host/plug-ins/index.ts';
+import { parseScenario, runScenario, runSweep } from '../../../src/library.ts';
+import { emptyFolder } from '../../empty-folder.ts';
+import { writeFiles } from '../../files.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

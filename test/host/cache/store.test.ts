@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { clear, readEntry, usageOf, writeEntry } from '../../../src/host/cache/store.js';
-import { emptyFolder } from '../../empty-folder.js';
+import { clear, readEntry, usageOf, writeEntry } from '../../../src/host/cache/store.ts';
+import { emptyFolder } from '../../empty-folder.ts';
 
 const key = (n: number) => createHash('sha256').update(String(n)).digest('hex');
 const newStore = (blocks = 100) => ({ folder: emptyFolder(), limitBytes: blocks * 4096 });

@@ -2,8 +2,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { typed } from '../../cli/invoke.js';
-import { projectOf } from '../../released/released.js';
+import { typed } from '../../cli/invoke.ts';
+import { projectOf } from '../../released/released.ts';
 
 const invariantNamed = (property: string): string =>
   `export default { property: '${property}', meaning: 'holds', levels: ['core', 'members'], start: () => ({ after() {} }) };`;

@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { type ExecutorOptions, withExecutor } from '../../../src/host/jobs/executor.js';
-import { SIMULATIONS } from '../../../src/host/jobs/simulations.js';
-import handle, { type CollectingJob } from '../../../src/host/jobs/worker.js';
+import { type ExecutorOptions, withExecutor } from '../../../src/host/jobs/executor.ts';
+import { SIMULATIONS } from '../../../src/host/jobs/simulations.ts';
+import handle, { type CollectingJob } from '../../../src/host/jobs/worker.ts';
 
 /* Worker threads run the compiled code, so `npm test` builds first. */
 

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { inspectQuorums } from '../../../src/host/jobs/majority-quorums.js';
-import { emptyFolder } from '../../empty-folder.js';
+import { inspectQuorums } from '../../../src/host/jobs/majority-quorums.ts';
+import { emptyFolder } from '../../empty-folder.ts';
 
 function inspect(body: string, patienceMs?: number) {
   const file = join(emptyFolder(), 'mine.mjs');

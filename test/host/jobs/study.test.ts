@@ -1,6 +1,6 @@
 // @module-tag long
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { Study } from '../../../src/host/jobs/study.js';
+import { Study } from '../../../src/host/jobs/study.ts';
 
 const puts = (count: number | string) => ({
   text: `name: puts\nworkload: { kind: sequential, operations: put, count: ${count} }\nstop: { after: 1000h }`,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { summaries } from '../../../src/analysis/sweep/summaries.js';
-import { runSweep } from '../../../src/host/jobs/sweep.js';
-import { cellsOf, InvalidScenario } from '../../../src/scenario/index.js';
-import { PUTS } from '../../run/scenarios.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { summaries } from '../../../src/analysis/sweep/summaries.ts';
+import { runSweep } from '../../../src/host/jobs/sweep.ts';
+import { cellsOf, InvalidScenario } from '../../../src/scenario/index.ts';
+import { PUTS } from '../../run/scenarios.ts';
 
 const options = { text: PUTS, fileName: 'puts.yaml', jobs: 1, version: 'test' };
 

@@ -4,17 +4,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { drills } from '../../../src/analysis/drills/drills.js';
-import { prepareForDrills } from '../../../src/analysis/drills/prepare.js';
-import { invariants } from '../../../src/checking/invariants/index.js';
-import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
-import { choicesWith, description, loadPlugIns, PlugInUse } from '../../../src/host/plug-ins/index.js';
-import { RESERVED_NAMES } from '../../../src/host/plug-ins/reserved-names.js';
-import { Observations } from '../../../src/model/observations.js';
-import { workloads } from '../../../src/model/workload/index.js';
-import { runScenario } from '../../../src/run/index.js';
-import { namesOf, parseScenario, SHIPPED_CHOICES } from '../../../src/scenario/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { drills } from '../../../src/analysis/drills/drills.ts';
+import { prepareForDrills } from '../../../src/analysis/drills/prepare.ts';
+import { invariants } from '../../../src/checking/invariants/index.ts';
+import { wordsOfFault } from '../../../src/explain/words/fault-words.ts';
+import { choicesWith, description, loadPlugIns, PlugInUse } from '../../../src/host/plug-ins/index.ts';
+import { RESERVED_NAMES } from '../../../src/host/plug-ins/reserved-names.ts';
+import { Observations } from '../../../src/model/observations.ts';
+import { workloads } from '../../../src/model/workload/index.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { namesOf, parseScenario, SHIPPED_CHOICES } from '../../../src/scenario/index.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 test('a plug-in keeps its name and options even if a newer built-in balancer has the same name', async () => {
   const file = join(emptyFolder(), 'mine.mjs');

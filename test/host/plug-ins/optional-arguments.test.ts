@@ -1,10 +1,10 @@
 /* `npm run types` verifies that no function of any view drops an argument. These tests check optional arguments at run time. */
 
 import { expect, test } from 'vitest';
-import { anything } from '../../../src/host/plug-ins/arguments.js';
-import { Guard } from '../../../src/host/plug-ins/guard.js';
-import { parseScenario, runScenario } from '../../../src/library.js';
-import type { WorkloadEnv } from '../../../src/model/workload/index.js';
+import { anything } from '../../../src/host/plug-ins/arguments.ts';
+import { Guard } from '../../../src/host/plug-ins/guard.ts';
+import { parseScenario, runScenario } from '../../../src/library.ts';
+import type { WorkloadEnv } from '../../../src/model/workload/index.ts';
 
 function resultOf(start: (env: WorkloadEnv) => void, more = '') {
   const text = `name: test\nworkload: { kind: mine }\nstop: { after: 20s }\n${more}`;

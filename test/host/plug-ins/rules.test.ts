@@ -5,11 +5,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { choicesWith, description, loadPlugIns, PlugInUse } from '../../../src/host/plug-ins/index.js';
-import { RULES } from '../../../src/host/plug-ins/rules.js';
-import { runScenario } from '../../../src/run/index.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import { checkBalancerFile } from '../../../src/tools/check/check-balancer.js';
+import { choicesWith, description, loadPlugIns, PlugInUse } from '../../../src/host/plug-ins/index.ts';
+import { RULES } from '../../../src/host/plug-ins/rules.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { checkBalancerFile } from '../../../src/tools/check/check-balancer.ts';
 
 /*
  * These workloads, faults and invariants break a rule on purpose. Each error must name the file and the rule.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type FaultDefinition, parseScenario, runScenario } from '../../../src/index.js';
+import { type FaultDefinition, parseScenario, runScenario } from '../../../src/index.ts';
 
 const CRASH = 'name: x\nworkload: { kind: idle }\nfaults: [{ at: 1s, action: crash, target: m2 }]\nstop: { after: 2s }';
 

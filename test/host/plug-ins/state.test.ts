@@ -1,8 +1,8 @@
 // @module-tag long
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { writeFiles } from '../../files.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { writeFiles } from '../../files.ts';
 
 /* Each of these plug-ins throws if a second run uses it. */
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario, type Workload } from '../../../src/index.js';
+import { parseScenario, runScenario, type Workload } from '../../../src/index.ts';
 
 type Start = (env: Parameters<Workload['start']>[0], options?: { readonly size?: number }) => void;
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { SEEDS } from '../../seeds.js';
-import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
-import { countingWrites } from '../network/writes.js';
+import { SEEDS } from '../../seeds.ts';
+import { get, put, TestCluster } from '../etcd/cluster-fixture.ts';
+import { countingWrites } from '../network/writes.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { balancers, type CallEnd } from '../../../src/model/client/index.js';
-import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
+import { balancers, type CallEnd } from '../../../src/model/client/index.ts';
+import { get, put, TestCluster } from '../etcd/cluster-fixture.ts';
 
 const DELAY_US = 50_000;
 

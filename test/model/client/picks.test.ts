@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../../src/model/api/index.js';
-import type { EtcdClient, PickerPolicy } from '../../../src/model/client/index.js';
-import { SEEDS } from '../../seeds.js';
-import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
+import type { Outcome } from '../../../src/model/api/index.ts';
+import type { EtcdClient, PickerPolicy } from '../../../src/model/client/index.ts';
+import { SEEDS } from '../../seeds.ts';
+import { get, put, TestCluster } from '../etcd/cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Observations, parseScenario, runScenario } from '../../../src/index.js';
-import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
+import { Observations, parseScenario, runScenario } from '../../../src/index.ts';
+import { get, put, TestCluster } from '../etcd/cluster-fixture.ts';
 
 const DELAY_MS = 20;
 

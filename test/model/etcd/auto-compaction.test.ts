@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { Cpu, Program, Simulator } from '../../../src/engine/index.js';
-import { ETCD_ERRORS, type Outcome } from '../../../src/model/api/index.js';
-import { startAutoCompaction } from '../../../src/model/etcd/auto-compaction.js';
-import type { AutoCompaction } from '../../../src/model/etcd/config.js';
-import { put, TestCluster } from './cluster-fixture.js';
+import { Cpu, Program, Simulator } from '../../../src/engine/index.ts';
+import { ETCD_ERRORS, type Outcome } from '../../../src/model/api/index.ts';
+import { startAutoCompaction } from '../../../src/model/etcd/auto-compaction.ts';
+import type { AutoCompaction } from '../../../src/model/etcd/config.ts';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 const MINUTE_US = 60 * SECOND_US;

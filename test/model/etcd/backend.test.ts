@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { get, put, TestCluster } from './cluster-fixture.js';
+import { get, put, TestCluster } from './cluster-fixture.ts';
 
 const MS = 1000;
 

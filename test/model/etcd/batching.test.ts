@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { get, put, TestCluster, textOf } from './cluster-fixture.js';
+import { get, put, TestCluster, textOf } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -1,12 +1,12 @@
-import { optionValues } from '../../../src/engine/index.js';
-import type { Outcome, PutRequest, RangeRequest, Request } from '../../../src/model/api/index.js';
-import { ClientProgram, type EtcdClient, type Operation, type PickerPolicy } from '../../../src/model/client/index.js';
-import type { CpuCosts, EtcdVersion, Member } from '../../../src/model/etcd/index.js';
-import { faults } from '../../../src/model/faults/index.js';
-import { Observations } from '../../../src/model/observations.js';
-import { Cluster } from '../../../src/run/cluster.js';
-import { settle } from '../../../src/run/settle.js';
-import { parseScenario, type ResolvedScenario } from '../../../src/scenario/index.js';
+import { optionValues } from '../../../src/engine/index.ts';
+import type { Outcome, PutRequest, RangeRequest, Request } from '../../../src/model/api/index.ts';
+import { ClientProgram, type EtcdClient, type Operation, type PickerPolicy } from '../../../src/model/client/index.ts';
+import type { CpuCosts, EtcdVersion, Member } from '../../../src/model/etcd/index.ts';
+import { faults } from '../../../src/model/faults/index.ts';
+import { Observations } from '../../../src/model/observations.ts';
+import { Cluster } from '../../../src/run/cluster.ts';
+import { settle } from '../../../src/run/settle.ts';
+import { parseScenario, type ResolvedScenario } from '../../../src/scenario/index.ts';
 
 type Section = Readonly<Record<string, unknown>>;
 

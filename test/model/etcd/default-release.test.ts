@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { fullVersionOf } from '../../../src/model/etcd/release.js';
-import { resolved } from '../../run/scenarios.js';
+import { fullVersionOf } from '../../../src/model/etcd/release.ts';
+import { resolved } from '../../run/scenarios.ts';
 
 test('all etcd modules in driver/server are pinned to the release that is simulated by default', () => {
   const { members } = resolved('{ name: defaults, workload: { kind: idle }, stop: { after: 1s } }').cluster;

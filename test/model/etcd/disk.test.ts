@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { Cpu, Simulator } from '../../../src/engine/index.js';
-import type { DiskConfig } from '../../../src/model/etcd/index.js';
-import { Disk } from '../../../src/model/etcd/index.js';
-import { volumeDisk } from '../../../src/scenario/volumes.js';
+import { Cpu, Simulator } from '../../../src/engine/index.ts';
+import type { DiskConfig } from '../../../src/model/etcd/index.ts';
+import { Disk } from '../../../src/model/etcd/index.ts';
+import { volumeDisk } from '../../../src/scenario/volumes.ts';
 
 const AS_IT_IS = { factor: 1, extraUs: 0 };
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { RaftSettings } from '../../../src/model/etcd/config.js';
-import { RaftDriver } from '../../../src/model/etcd/raft-driver.js';
-import { Syncer } from '../../../src/model/etcd/syncer.js';
-import { Wal } from '../../../src/model/etcd/wal.js';
-import { newMessage } from '../../../src/model/raft/message.js';
-import type { MemberId, Message } from '../../../src/model/raft/types.js';
-import { TestCluster } from './cluster-fixture.js';
-import { IDS as ids, processContext } from './process-fixture.js';
+import type { RaftSettings } from '../../../src/model/etcd/config.ts';
+import { RaftDriver } from '../../../src/model/etcd/raft-driver.ts';
+import { Syncer } from '../../../src/model/etcd/syncer.ts';
+import { Wal } from '../../../src/model/etcd/wal.ts';
+import { newMessage } from '../../../src/model/raft/message.ts';
+import type { MemberId, Message } from '../../../src/model/raft/types.ts';
+import { TestCluster } from './cluster-fixture.ts';
+import { IDS as ids, processContext } from './process-fixture.ts';
 
 const MS = 1000;
 const RAFT = {

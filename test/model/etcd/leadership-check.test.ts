@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { ETCD_ERRORS } from '../../../src/model/api/index.js';
-import { etcdDecisions } from '../../../src/model/etcd/decisions.js';
-import { LeadershipCheck } from '../../../src/model/etcd/leadership-check.js';
-import type { ReadDone } from '../../../src/model/etcd/read-index.js';
-import type { RaftState } from '../../../src/model/raft/types.js';
-import { processContext } from './process-fixture.js';
+import { ETCD_ERRORS } from '../../../src/model/api/index.ts';
+import { etcdDecisions } from '../../../src/model/etcd/decisions.ts';
+import { LeadershipCheck } from '../../../src/model/etcd/leadership-check.ts';
+import type { ReadDone } from '../../../src/model/etcd/read-index.ts';
+import type { RaftState } from '../../../src/model/raft/types.ts';
+import { processContext } from './process-fixture.ts';
 
 /** Checks a leader that has not ticked for `silentMs`. `told` collects the results, and `asked` the ReadIndex requests. */
 function check({ silentMs = 0, version = '3.6' as const, patch }: Setting = {}) {

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
-import { SEEDS } from '../../seeds.js';
-import { get, put, serializableGet, TestCluster, textOf } from './cluster-fixture.js';
+import { SEEDS } from '../../seeds.ts';
+import { get, put, serializableGet, TestCluster, textOf } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { LeaseKeeper } from '../../../src/model/etcd/lease-keeper.js';
-import type { Command } from '../../../src/model/etcd/proposals.js';
-import { Lessor } from '../../../src/model/etcd/storage/index.js';
-import { processContext } from './process-fixture.js';
+import { LeaseKeeper } from '../../../src/model/etcd/lease-keeper.ts';
+import type { Command } from '../../../src/model/etcd/proposals.ts';
+import { Lessor } from '../../../src/model/etcd/storage/index.ts';
+import { processContext } from './process-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

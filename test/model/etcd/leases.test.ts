@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../../src/model/api/index.js';
-import { get, put, TestCluster, textOf } from './cluster-fixture.js';
+import type { Outcome } from '../../../src/model/api/index.ts';
+import { get, put, TestCluster, textOf } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

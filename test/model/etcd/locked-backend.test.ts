@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
-import type { Request } from '../../../src/model/api/index.js';
-import type { EtcdClient } from '../../../src/model/client/index.js';
-import { saveSnapshot } from '../../../src/model/etcd/etcdctl.js';
-import type { Member } from '../../../src/model/etcd/index.js';
-import { measured } from '../../measurements.js';
-import { get, put, serializableGet, TestCluster } from './cluster-fixture.js';
+import type { Request } from '../../../src/model/api/index.ts';
+import type { EtcdClient } from '../../../src/model/client/index.ts';
+import { saveSnapshot } from '../../../src/model/etcd/etcdctl.ts';
+import type { Member } from '../../../src/model/etcd/index.ts';
+import { measured } from '../../measurements.ts';
+import { get, put, serializableGet, TestCluster } from './cluster-fixture.ts';
 
 interface Scene {
   readonly cluster: TestCluster;

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { measured } from '../../measurements.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { measured } from '../../measurements.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const read = (name: string) => readFileSync(measured('long-pause', name), 'utf8');
 const rows: Record<'scenario' | 'etcd' | 'trials', string>[] = parse(read('failed-writes.csv'), { columns: true });

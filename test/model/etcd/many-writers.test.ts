@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { put, TestCluster } from './cluster-fixture.js';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
-import { measured } from '../../measurements.js';
-import { put, TestCluster } from './cluster-fixture.js';
+import { measured } from '../../measurements.ts';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 const ROWS: Record<string, string>[] = parse(readFileSync(measured('disks', 'member-view.csv')), { columns: true });
 

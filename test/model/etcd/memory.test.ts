@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { prefixRangeEnd, type RangeRequest } from '../../../src/model/api/index.js';
-import { MemoryKills } from '../../../src/model/etcd/memory.js';
-import { Observations } from '../../../src/model/observations.js';
-import { put, type Setting, TestCluster } from './cluster-fixture.js';
+import { prefixRangeEnd, type RangeRequest } from '../../../src/model/api/index.ts';
+import { MemoryKills } from '../../../src/model/etcd/memory.ts';
+import { Observations } from '../../../src/model/observations.ts';
+import { put, type Setting, TestCluster } from './cluster-fixture.ts';
 
 /** About 20 MB. */
 const LIST: RangeRequest = { kind: 'range', key: '/k/', rangeEnd: prefixRangeEnd('/k/') };

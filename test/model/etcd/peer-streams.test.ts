@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { LINK_HEARTBEAT_US } from '../../../src/model/etcd/peer-streams.js';
-import { put, type Setting, TestCluster } from './cluster-fixture.js';
+import { LINK_HEARTBEAT_US } from '../../../src/model/etcd/peer-streams.ts';
+import { put, type Setting, TestCluster } from './cluster-fixture.ts';
 
 interface Outage {
   /** Defaults to a release that is slow to reconnect after an outage. */

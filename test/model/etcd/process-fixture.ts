@@ -1,14 +1,14 @@
-import { Cpu, Program, Simulator } from '../../../src/engine/index.js';
-import type { MemberConfig, RaftSettings } from '../../../src/model/etcd/config.js';
-import type { ProcessContext } from '../../../src/model/etcd/context.js';
-import { etcdDecisions } from '../../../src/model/etcd/decisions.js';
-import { Disk } from '../../../src/model/etcd/disk.js';
-import { MemberMetrics } from '../../../src/model/etcd/metrics.js';
-import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import type { MemberId } from '../../../src/model/raft/types.js';
-import { CPU_COSTS } from '../../../src/scenario/cluster.js';
-import { DISK_PROFILES } from '../../../src/scenario/disks.js';
-import { resolveRaft } from '../../../src/scenario/resolve.js';
+import { Cpu, Program, Simulator } from '../../../src/engine/index.ts';
+import type { MemberConfig, RaftSettings } from '../../../src/model/etcd/config.ts';
+import type { ProcessContext } from '../../../src/model/etcd/context.ts';
+import { etcdDecisions } from '../../../src/model/etcd/decisions.ts';
+import { Disk } from '../../../src/model/etcd/disk.ts';
+import { MemberMetrics } from '../../../src/model/etcd/metrics.ts';
+import { MemoryStorage } from '../../../src/model/raft/memory-storage.ts';
+import type { MemberId } from '../../../src/model/raft/types.ts';
+import { CPU_COSTS } from '../../../src/scenario/cluster.ts';
+import { DISK_PROFILES } from '../../../src/scenario/disks.ts';
+import { resolveRaft } from '../../../src/scenario/resolve.ts';
 
 /** The member IDs of a three-member cluster. */
 export const IDS = [1, 2, 3] as unknown as readonly MemberId[];

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome } from '../../../src/model/api/index.js';
-import { type Proposal, Proposals } from '../../../src/model/etcd/proposals.js';
-import { type MemberId, NONE, type StepError } from '../../../src/model/raft/types.js';
-import { IDS, processContext } from './process-fixture.js';
+import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome } from '../../../src/model/api/index.ts';
+import { type Proposal, Proposals } from '../../../src/model/etcd/proposals.ts';
+import { type MemberId, NONE, type StepError } from '../../../src/model/raft/types.ts';
+import { IDS, processContext } from './process-fixture.ts';
 
 const SECOND_US = 1_000_000;
 const NEVER = Number.POSITIVE_INFINITY;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type ErrorResponse, ETCD_ERRORS } from '../../../src/model/api/index.js';
-import { ReadIndexLoop } from '../../../src/model/etcd/read-index.js';
-import type { RawNode } from '../../../src/model/raft/raw-node.js';
-import { processContext } from './process-fixture.js';
+import { type ErrorResponse, ETCD_ERRORS } from '../../../src/model/api/index.ts';
+import { ReadIndexLoop } from '../../../src/model/etcd/read-index.ts';
+import type { RawNode } from '../../../src/model/raft/raw-node.ts';
+import { processContext } from './process-fixture.ts';
 
 const MS = 1000;
 

@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
-import { put, TestCluster } from './cluster-fixture.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 /* Differences between etcd releases that a client or an operator can observe. */
 

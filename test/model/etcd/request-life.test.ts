@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { get, put, serializableGet, TestCluster, textOf } from './cluster-fixture.js';
+import { get, put, serializableGet, TestCluster, textOf } from './cluster-fixture.ts';
 
 const DELAY_US = 15_000;
 const FSYNC_US = 100;

@@ -1,8 +1,8 @@
 /* Tests that a member stops spending its link and its CPU on responses that nobody waits for. */
 
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 /** Lists of 2 MB on one connection. */
 const LISTS = {

@@ -1,7 +1,7 @@
 /* Since 3.4.30 and 3.5.12, etcd commits its backend after each revoked lease. A commit takes two flushes. */
 
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/index.js';
+import { parseScenario, runScenario } from '../../../src/index.ts';
 
 const LEASES = 100;
 const FSYNC_SEC = 0.02;

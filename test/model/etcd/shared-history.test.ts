@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { put, TestCluster } from './cluster-fixture.js';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

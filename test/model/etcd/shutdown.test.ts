@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ETCD_ERRORS } from '../../../src/model/api/index.js';
-import { put, type Setting, TestCluster } from './cluster-fixture.js';
+import { ETCD_ERRORS } from '../../../src/model/api/index.ts';
+import { put, type Setting, TestCluster } from './cluster-fixture.ts';
 
 /** The leader m1 gets SIGTERM. */
 function stopped(setting: Setting, { isWatched }: { readonly isWatched: boolean }) {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Request } from '../../../src/model/api/index.js';
-import { get, TestCluster } from './cluster-fixture.js';
+import type { Request } from '../../../src/model/api/index.ts';
+import { get, TestCluster } from './cluster-fixture.ts';
 
 const READ_ONLY_TXN: Request = { kind: 'txn', compares: [], success: [get('k')], failure: [] };
 

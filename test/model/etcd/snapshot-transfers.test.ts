@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { put, TestCluster } from './cluster-fixture.js';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 /** A cluster in which m3 is 2 s into receiving a snapshot that takes about 8 s. */
 function duringTransfer({

@@ -3,9 +3,9 @@
  * those of etcd's source, and measurements/disks/ has a trial on real etcd for each.
  */
 import { expect, test, vi } from 'vitest';
-import type { Member } from '../../../src/model/etcd/index.js';
-import type { Message } from '../../../src/model/raft/types.js';
-import { put, type Setting, TestCluster } from './cluster-fixture.js';
+import type { Member } from '../../../src/model/etcd/index.ts';
+import type { Message } from '../../../src/model/raft/types.ts';
+import { put, type Setting, TestCluster } from './cluster-fixture.ts';
 
 const SYNC_US = 200_000;
 const syncsIn = (us: number) => Math.round(us / SYNC_US);

@@ -1,8 +1,8 @@
 /* Tests how a member's Prometheus metrics count the calls whose clients have given up. */
 
 import { expect, test } from 'vitest';
-import type { Request } from '../../../src/model/api/index.js';
-import { get, put, TestCluster } from './cluster-fixture.js';
+import type { Request } from '../../../src/model/api/index.ts';
+import { get, put, TestCluster } from './cluster-fixture.ts';
 
 /** Sends a request to the leader while both followers are paused for `pauseUs`, and returns what the leader exports for it. */
 function exportedFor(request: Request, { pauseUs, timeoutUs }: Readonly<Record<'pauseUs' | 'timeoutUs', number>>) {

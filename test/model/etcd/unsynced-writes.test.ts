@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { etcdDecisions } from '../../../src/model/etcd/decisions.js';
-import { UnsyncedWrites } from '../../../src/model/etcd/unsynced-writes.js';
-import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import { normalEntry } from '../../../src/model/raft/replication.js';
-import { NONE } from '../../../src/model/raft/types.js';
+import { etcdDecisions } from '../../../src/model/etcd/decisions.ts';
+import { UnsyncedWrites } from '../../../src/model/etcd/unsynced-writes.ts';
+import { MemoryStorage } from '../../../src/model/raft/memory-storage.ts';
+import { normalEntry } from '../../../src/model/raft/replication.ts';
+import { NONE } from '../../../src/model/raft/types.ts';
 
 const write = (term: number, ...indexes: number[]) => ({
   snapshot: undefined,

@@ -5,8 +5,8 @@ import {
   runScenario,
   type SettingValue,
   type Variant,
-} from '../../../src/index.js';
-import type { VariantDecisions } from '../../../src/model/etcd/variant.js';
+} from '../../../src/index.ts';
+import type { VariantDecisions } from '../../../src/model/etcd/variant.ts';
 
 const DELAY_MS = 10;
 const SCENARIO = `

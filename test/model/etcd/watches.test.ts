@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { WatchEvent } from '../../../src/model/api/index.js';
-import type { EtcdClient, WatchOptions } from '../../../src/model/client/index.js';
-import { SEEDS } from '../../seeds.js';
-import { put, TestCluster } from './cluster-fixture.js';
+import type { WatchEvent } from '../../../src/model/api/index.ts';
+import type { EtcdClient, WatchOptions } from '../../../src/model/client/index.ts';
+import { SEEDS } from '../../seeds.ts';
+import { put, TestCluster } from './cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 const ALL = { key: 'k', rangeEnd: 'l' };

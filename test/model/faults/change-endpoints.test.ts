@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { balancers } from '../../../src/model/client/index.js';
-import { runScenario } from '../../../src/run/run.js';
-import { goldenResult, OPTIONS, resolved } from '../../run/scenarios.js';
+import { balancers } from '../../../src/model/client/index.ts';
+import { runScenario } from '../../../src/run/run.ts';
+import { goldenResult, OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const CHANGE = '- { at: 4s, action: change-endpoints, target: leader, endpoints: [n1, n2], pause: 100ms }';
 

@@ -5,10 +5,10 @@
 
 import { pairs } from 'd3-array';
 import { expect, test } from 'vitest';
-import { faults } from '../../../src/model/faults/index.js';
-import { Observations } from '../../../src/model/observations.js';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { faults } from '../../../src/model/faults/index.ts';
+import { Observations } from '../../../src/model/observations.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests read the fields of many kinds of events
 type Event = Record<string, any>;

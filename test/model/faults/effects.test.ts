@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type FaultDefinition, parseScenario, runScenario } from '../../../src/index.js';
-import type { FaultEvent } from '../../../src/model/faults/index.js';
-import { Observations } from '../../../src/model/observations.js';
+import { type FaultDefinition, parseScenario, runScenario } from '../../../src/index.ts';
+import type { FaultEvent } from '../../../src/model/faults/index.ts';
+import { Observations } from '../../../src/model/observations.ts';
 
 function eventsOf(faults: string, plugIns: readonly FaultDefinition[] = []): readonly FaultEvent[] {
   const text = `{ name: s, cluster: { leader: m1 }, workload: { kind: idle }, stop: { after: 1s }, faults: ${faults} }`;

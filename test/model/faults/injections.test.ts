@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.js';
-import { faultText } from '../../../src/run/measuring/timeline.js';
-import { get, put, type Setting, TestCluster } from '../etcd/cluster-fixture.js';
+import { type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.ts';
+import { faultText } from '../../../src/run/measuring/timeline.ts';
+import { get, put, type Setting, TestCluster } from '../etcd/cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 interface Settings {
   readonly cluster?: object;

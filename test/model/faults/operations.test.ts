@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { faults, scheduleFaults } from '../../../src/model/faults/index.js';
-import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
+import { faults, scheduleFaults } from '../../../src/model/faults/index.ts';
+import { get, put, TestCluster } from '../etcd/cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 const PREFILL = { size: '100MB', keys: 75_000 };

@@ -1,9 +1,9 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { TestCluster } from '../etcd/cluster-fixture.js';
-import { injectAll, randomSchedule, SCHEDULE_US, stateOf, stateUnder } from './schedules.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { TestCluster } from '../etcd/cluster-fixture.ts';
+import { injectAll, randomSchedule, SCHEDULE_US, stateOf, stateUnder } from './schedules.ts';
 
 /** Schedules per seed. 10,000 take a few minutes: ETCDSIM_TEST_SCHEDULES=10000 npx vitest run test/model/faults/overlap.test.ts */
 const SCHEDULES = Number(process.env['ETCDSIM_TEST_SCHEDULES'] ?? 60);

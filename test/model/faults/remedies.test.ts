@@ -1,7 +1,7 @@
 /* Tests which earlier faults a restart or a replacement ends, and the outcomes of admin operations that take several steps. */
 import { expect, test } from 'vitest';
-import { explainRun, parseScenario, runScenario } from '../../../src/index.js';
-import { outcomeOfFault } from '../../../src/run/measuring/not-injected.js';
+import { explainRun, parseScenario, runScenario } from '../../../src/index.ts';
+import { outcomeOfFault } from '../../../src/run/measuring/not-injected.ts';
 
 const at = (seconds: number, action: string, more = {}) => ({ at: `${seconds}s`, action, target: 'm3', ...more });
 

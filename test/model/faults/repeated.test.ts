@@ -1,8 +1,8 @@
 /* Tests repeated admin operations whose requests keep getting lost. */
 import { expect, test, vi } from 'vitest';
-import { FaultAttempt } from '../../../src/model/faults/attempt.js';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { FaultAttempt } from '../../../src/model/faults/attempt.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const scenario = (faults: readonly object[], seconds: number) =>
   resolved(

@@ -1,7 +1,7 @@
-import type { Stream } from '../../../src/engine/index.js';
-import type { Member } from '../../../src/model/etcd/index.js';
-import { type Fault, type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.js';
-import type { TestCluster } from '../etcd/cluster-fixture.js';
+import type { Stream } from '../../../src/engine/index.ts';
+import type { Member } from '../../../src/model/etcd/index.ts';
+import { type Fault, type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.ts';
+import type { TestCluster } from '../etcd/cluster-fixture.ts';
 
 /** The latest injection time and the longest fault duration in a schedule. */
 const LAST_INJECTION_US = 3_000_000;

@@ -1,7 +1,7 @@
 /* Partitions of several members or a zone. Round robin sends a fifth of each client's requests to each of five members. */
 
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/library.js';
+import { parseScenario, runScenario } from '../../../src/library.ts';
 
 const ZONES = { m1: 'a', m2: 'a', m3: 'a', m4: 'b', m5: 'b' };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/library.js';
+import { parseScenario, runScenario } from '../../../src/library.ts';
 
 /** The share of requests that fail if each of three clients spreads them over all members, and m2 has this fault. */
 function failedShare(topology: string, operations: string, fault: object): number {

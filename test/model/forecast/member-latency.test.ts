@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { MemberLatency } from '../../../src/model/forecast/member-latency.js';
+import { MemberLatency } from '../../../src/model/forecast/member-latency.ts';
 
 describe("a member's latency", () => {
   const fsyncs = (count: number, seconds: number) =>

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { COUNTERS, ratesBetween } from '../../../src/model/forecast/features.js';
-import { readModel } from '../../../src/model/forecast/read-model.js';
+import { COUNTERS, ratesBetween } from '../../../src/model/forecast/features.ts';
+import { readModel } from '../../../src/model/forecast/read-model.ts';
 
 const MODELS = fileURLToPath(new URL('../../../models/', import.meta.url));
 

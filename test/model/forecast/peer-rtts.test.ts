@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { PeerRtts } from '../../../src/model/forecast/peer-rtts.js';
-import { peerSamples } from './peer-samples.js';
+import { PeerRtts } from '../../../src/model/forecast/peer-rtts.ts';
+import { peerSamples } from './peer-samples.ts';
 
 /** The RTT in ms, estimated from scrapes of member 1. Each scrape lists all reports about member 2 since the start. */
 function rttAfter(release: string, scrapes: readonly (readonly number[])[]): number {

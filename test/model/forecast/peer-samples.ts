@@ -1,4 +1,4 @@
-import type { MetricSample } from '../../../src/model/metrics/index.js';
+import type { MetricSample } from '../../../src/model/metrics/index.ts';
 
 interface ProbingMember {
   readonly id: number;

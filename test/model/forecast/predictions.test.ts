@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { readModel } from '../../../src/model/forecast/read-model.js';
+import { readModel } from '../../../src/model/forecast/read-model.ts';
 
 /*
  * Compares the shipped models with the predictions that XGBoost and TensorFlow.js made when `npm run models` trained them.

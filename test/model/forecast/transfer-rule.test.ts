@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { leaderCostUs, type ScrapedMember } from '../../../src/model/forecast/leader-cost.js';
-import { MemberLatency } from '../../../src/model/forecast/member-latency.js';
-import { PeerRtts } from '../../../src/model/forecast/peer-rtts.js';
-import { TransferRule } from '../../../src/model/forecast/transfer-rule.js';
-import { peerSamples } from './peer-samples.js';
+import { leaderCostUs, type ScrapedMember } from '../../../src/model/forecast/leader-cost.ts';
+import { MemberLatency } from '../../../src/model/forecast/member-latency.ts';
+import { PeerRtts } from '../../../src/model/forecast/peer-rtts.ts';
+import { TransferRule } from '../../../src/model/forecast/transfer-rule.ts';
+import { peerSamples } from './peer-samples.ts';
 
 /** Places members on a line. The RTT between two members is the difference of their positions in ms, but at least 1 ms. */
 function membersAt(positions: readonly number[]): ScrapedMember[] {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Histogram, MetricRegistry } from '../../../src/model/metrics/index.js';
+import { Histogram, MetricRegistry } from '../../../src/model/metrics/index.ts';
 
 describe('a metric registry', () => {
   test('sorts samples by name, and then by registration order', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { BASE_US, connect, setting } from './setting.js';
+import { BASE_US, connect, setting } from './setting.ts';
 
 const INTERVAL_US = 100_000;
 

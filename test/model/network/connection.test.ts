@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { INITIAL_WINDOW_BYTES, SEGMENT_BYTES } from '../../../src/model/network/index.js';
-import { BASE_US, connect, type End, setting } from './setting.js';
-import { countingWrites } from './writes.js';
+import { INITIAL_WINDOW_BYTES, SEGMENT_BYTES } from '../../../src/model/network/index.ts';
+import { BASE_US, connect, type End, setting } from './setting.ts';
+import { countingWrites } from './writes.ts';
 
 /** Matches a time that results from doubled timeouts, which the kernel rounds up. */
 const roundedUp = (exactUs: number): unknown => ({

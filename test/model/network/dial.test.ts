@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { CloseReason, Port } from '../../../src/model/network/index.js';
-import { BASE_US, type End, setting } from './setting.js';
+import type { CloseReason, Port } from '../../../src/model/network/index.ts';
+import { BASE_US, type End, setting } from './setting.ts';
 
 type World = ReturnType<typeof setting>;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type EgressDisturbance, NETEM_OFF, SEGMENT_BYTES } from '../../../src/model/network/index.js';
-import { Flow, Line } from '../../../src/model/network/line.js';
-import { autosizedBytes } from '../../../src/model/network/tcp.js';
-import { connect, type End, setting } from './setting.js';
+import { type EgressDisturbance, NETEM_OFF, SEGMENT_BYTES } from '../../../src/model/network/index.ts';
+import { Flow, Line } from '../../../src/model/network/line.ts';
+import { autosizedBytes } from '../../../src/model/network/tcp.ts';
+import { connect, type End, setting } from './setting.ts';
 
 const GBIT = 1e9;
 /** Payload that a wire of 1 Gbit/s carries: 1448 of 1538 bytes. */

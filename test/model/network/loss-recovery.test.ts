@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { SEGMENT_BYTES } from '../../../src/model/network/index.js';
-import { LOST } from '../../../src/model/network/netem.js';
-import { BASE_US, connect, setting } from './setting.js';
+import { SEGMENT_BYTES } from '../../../src/model/network/index.ts';
+import { LOST } from '../../../src/model/network/netem.ts';
+import { BASE_US, connect, setting } from './setting.ts';
 
 const ONE_WAY_MS = 20;
 const RTT_MS = 2 * ONE_WAY_MS;

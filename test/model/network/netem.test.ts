@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { NETEM_OFF, type NetemConfig } from '../../../src/model/network/index.js';
-import { LOST, Netem } from '../../../src/model/network/netem.js';
-import { correlation, draw, moments, quantiles } from '../../engine/moments.js';
-import { SEEDS } from '../../seeds.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { NETEM_OFF, type NetemConfig } from '../../../src/model/network/index.ts';
+import { LOST, Netem } from '../../../src/model/network/netem.ts';
+import { correlation, draw, moments, quantiles } from '../../engine/moments.ts';
+import { SEEDS } from '../../seeds.ts';
 
 const COUNT = 60_000;
 /** Packets are sent far enough apart that none waits for another. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { NETEM_OFF, type NetemConfig } from '../../../src/model/network/index.js';
-import { BASE_US, setting } from './setting.js';
+import { NETEM_OFF, type NetemConfig } from '../../../src/model/network/index.ts';
+import { BASE_US, setting } from './setting.ts';
 
 type World = ReturnType<typeof setting>;
 

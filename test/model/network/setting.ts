@@ -1,4 +1,4 @@
-import { Simulator } from '../../../src/engine/index.js';
+import { Simulator } from '../../../src/engine/index.ts';
 import {
   type ConnectionEnd,
   type HostConfig,
@@ -7,7 +7,7 @@ import {
   Network,
   type NetworkConfig,
   type Port,
-} from '../../../src/model/network/index.js';
+} from '../../../src/model/network/index.ts';
 
 export type End = ConnectionEnd<unknown, unknown>;
 

@@ -2,8 +2,8 @@
 
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { connect, setting } from './setting.js';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { connect, setting } from './setting.ts';
 
 const egresses = fc.record({
   delayUs: fc.constant(1000),

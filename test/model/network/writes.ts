@@ -1,4 +1,4 @@
-import type { NetworkApi } from '../../../src/model/network/index.js';
+import type { NetworkApi } from '../../../src/model/network/index.ts';
 
 /** Counts a host's writes to other hosts from now on. Simultaneous writes to the same host count as one. */
 export function countingWrites(network: NetworkApi, host: string): () => number {

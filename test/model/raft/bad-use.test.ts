@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { InvariantError } from '../../../src/engine/index.js';
-import { defaultRaftConfig } from '../../../src/model/raft/config.js';
-import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import { RawNode } from '../../../src/model/raft/raw-node.js';
-import { APPLY_THREAD, type ConfChangeV2, type MessageType, type RaftConfig } from '../../../src/model/raft/types.js';
-import { entriesOf, id, ids, message, snapshotAt, TestNode } from './test-node.js';
+import { InvariantError } from '../../../src/engine/index.ts';
+import { defaultRaftConfig } from '../../../src/model/raft/config.ts';
+import { MemoryStorage } from '../../../src/model/raft/memory-storage.ts';
+import { RawNode } from '../../../src/model/raft/raw-node.ts';
+import { APPLY_THREAD, type ConfChangeV2, type MessageType, type RaftConfig } from '../../../src/model/raft/types.ts';
+import { entriesOf, id, ids, message, snapshotAt, TestNode } from './test-node.ts';
 
 /** A follower of member 2 in term 3, with three entries, two of them applied. */
 function follower(overrides: Partial<RaftConfig> = {}): TestNode {

@@ -6,13 +6,13 @@ import {
   leaveJoint,
   type Membership,
   simple,
-} from '../../../src/model/raft/confchange/changer.js';
-import { restore } from '../../../src/model/raft/confchange/restore.js';
-import { EMPTY_CONFIGURATION, toConfState } from '../../../src/model/raft/tracker/configuration.js';
-import { Inflights } from '../../../src/model/raft/tracker/inflights.js';
-import type { ConfChangeSingle, ConfState } from '../../../src/model/raft/types.js';
-import { SEEDS } from '../../seeds.js';
-import { id, ids } from './test-node.js';
+} from '../../../src/model/raft/confchange/changer.ts';
+import { restore } from '../../../src/model/raft/confchange/restore.ts';
+import { EMPTY_CONFIGURATION, toConfState } from '../../../src/model/raft/tracker/configuration.ts';
+import { Inflights } from '../../../src/model/raft/tracker/inflights.ts';
+import type { ConfChangeSingle, ConfState } from '../../../src/model/raft/types.ts';
+import { SEEDS } from '../../seeds.ts';
+import { id, ids } from './test-node.ts';
 
 const context: ChangeContext = { lastIndex: 10, newInflights: () => new Inflights(16, Number.POSITIVE_INFINITY) };
 const EMPTY: Membership = { configuration: EMPTY_CONFIGURATION, progress: new Map() };

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type ConfigChange, evolveConfig } from './datadriven/config-change.js';
-import { runScript } from './datadriven/runner.js';
+import { type ConfigChange, evolveConfig } from './datadriven/config-change.ts';
+import { runScript } from './datadriven/runner.ts';
 
 const reference = process.env['ETCDSIM_REFERENCE'];
 const scripts = join(reference ?? '', 'conformance/scripts');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { describeMessage, describeReady, quoteData } from './describe.js';
-import { message, TestNode } from './test-node.js';
+import { describeMessage, describeReady, quoteData } from './describe.ts';
+import { message, TestNode } from './test-node.ts';
 
 describe('formatting Raft messages', () => {
   // The expected strings are the output of Go's %q.

@@ -11,7 +11,7 @@ import {
   type ReadState,
   type Ready,
   type Snapshot,
-} from '../../../src/model/raft/types.js';
+} from '../../../src/model/raft/types.ts';
 
 /** How an entry's opaque data is shown. */
 export type DataFormatter = (data: unknown) => string;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { encodedBytes, totalEncodedBytes, totalPayloadBytes } from '../../../src/model/raft/entry-size.js';
-import type { Entry } from '../../../src/model/raft/types.js';
+import { encodedBytes, totalEncodedBytes, totalPayloadBytes } from '../../../src/model/raft/entry-size.ts';
+import type { Entry } from '../../../src/model/raft/types.ts';
 
 const empty: Entry = { term: 1, index: 1, type: 'EntryNormal', data: undefined, dataBytes: 0, confChange: undefined };
 const change: Entry = {

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { InvariantError } from '../../../src/engine/index.js';
-import { Inflights } from '../../../src/model/raft/tracker/inflights.js';
-import { SEEDS } from '../../seeds.js';
+import { InvariantError } from '../../../src/engine/index.ts';
+import { Inflights } from '../../../src/model/raft/tracker/inflights.ts';
+import { SEEDS } from '../../seeds.ts';
 
 /** Adds a message of a random size, frees the messages up to a random index, or resets the window. */
 const operation = fc.oneof(

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { RaftLog } from '../../../src/model/raft/log.js';
-import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import { SEEDS } from '../../seeds.js';
-import { entriesOf, indexesOf, snapshotAt, termsOf } from './test-node.js';
+import { RaftLog } from '../../../src/model/raft/log.ts';
+import { MemoryStorage } from '../../../src/model/raft/memory-storage.ts';
+import { SEEDS } from '../../seeds.ts';
+import { entriesOf, indexesOf, snapshotAt, termsOf } from './test-node.ts';
 
 interface Contents {
   /** The last compacted entry. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import { entriesOf, snapshotAt, termsOf } from './test-node.js';
+import { MemoryStorage } from '../../../src/model/raft/memory-storage.ts';
+import { entriesOf, snapshotAt, termsOf } from './test-node.ts';
 
 /** A storage with a snapshot at index 3, term 1, followed by entries 4 to 6 with terms 2, 3, 3. */
 function storage(): MemoryStorage {

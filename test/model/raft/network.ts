@@ -1,5 +1,5 @@
-import type { MemberId, Message, MessageType, RaftConfig } from '../../../src/model/raft/types.js';
-import { id, type Start, TestNode } from './test-node.js';
+import type { MemberId, Message, MessageType, RaftConfig } from '../../../src/model/raft/types.ts';
+import { id, type Start, TestNode } from './test-node.ts';
 
 /** Far more rounds than any exchange needs. */
 const MAX_ROUNDS = 1000;

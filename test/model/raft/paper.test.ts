@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { testClaims } from './claims/claim.js';
-import { paperClaims } from './claims/paper.js';
+import { testClaims } from './claims/claim.ts';
+import { paperClaims } from './claims/paper.ts';
 
 describe('the Raft paper', () => {
   test('is covered by 26 claims', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Inflights } from '../../../src/model/raft/tracker/inflights.js';
-import { Progress, type ProgressState } from '../../../src/model/raft/tracker/progress.js';
+import { Inflights } from '../../../src/model/raft/tracker/inflights.ts';
+import { Progress, type ProgressState } from '../../../src/model/raft/tracker/progress.ts';
 
 /** A peer that holds entries up to 5; those up to 9 have been sent, with commit index 9. */
 function peer(state: ProgressState = 'StateReplicate'): Progress {

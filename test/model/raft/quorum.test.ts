@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { jointCommitted, jointVote } from '../../../src/model/raft/quorum/joint.js';
-import { majorityCommitted, majorityVote } from '../../../src/model/raft/quorum/majority.js';
-import type { MemberId } from '../../../src/model/raft/types.js';
-import { SEEDS } from '../../seeds.js';
-import { ids } from './test-node.js';
+import { jointCommitted, jointVote } from '../../../src/model/raft/quorum/joint.ts';
+import { majorityCommitted, majorityVote } from '../../../src/model/raft/quorum/majority.ts';
+import type { MemberId } from '../../../src/model/raft/types.ts';
+import { SEEDS } from '../../seeds.ts';
+import { ids } from './test-node.ts';
 
 const members = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 7 }).map((numbers) => ids(...numbers));
 const indexes = fc.dictionary(fc.constantFrom(...'123456789'), fc.integer({ min: 0, max: 12 }));

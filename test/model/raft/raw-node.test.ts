@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { describeReady } from './describe.js';
-import { id, ofType, TestNode } from './test-node.js';
+import { describeReady } from './describe.ts';
+import { id, ofType, TestNode } from './test-node.ts';
 
 describe('Ready', () => {
   test('is available only while there is unhandled work', () => {

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runConformance } from './datadriven/command.js';
-import { rewriteScript, runScript } from './datadriven/runner.js';
-import { parseScript, ScriptError } from './datadriven/script.js';
+import { runConformance } from './datadriven/command.ts';
+import { rewriteScript, runScript } from './datadriven/runner.ts';
+import { parseScript, ScriptError } from './datadriven/script.ts';
 
 const passing = 'vote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteWon\n';
 const failing = '# two of three\n\nvote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteLost\n\nvote\n----\nVoteWon\n';

@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { mutants } from '../../../src/checking/mutants/index.js';
-import { etcdRules, type RaftRules } from '../../../src/model/raft/rules.js';
-import { allClaims } from './claims/all.js';
-import { withRules } from './test-node.js';
+import { mutants } from '../../../src/checking/mutants/index.ts';
+import { etcdRules, type RaftRules } from '../../../src/model/raft/rules.ts';
+import { allClaims } from './claims/all.ts';
+import { withRules } from './test-node.ts';
 
 /** Maps each seeded bug to part of the name of a claim that it must break. Other rule mutants must break no claim. */
 const BROKEN_CLAIMS: Readonly<Record<string, string>> = {

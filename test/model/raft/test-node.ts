@@ -1,9 +1,9 @@
-import { defaultRaftConfig } from '../../../src/model/raft/config.js';
-import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import { newMessage } from '../../../src/model/raft/message.js';
-import { RawNode } from '../../../src/model/raft/raw-node.js';
-import { etcdRules, type RaftRules } from '../../../src/model/raft/rules.js';
-import type { Progress } from '../../../src/model/raft/tracker/progress.js';
+import { defaultRaftConfig } from '../../../src/model/raft/config.ts';
+import { MemoryStorage } from '../../../src/model/raft/memory-storage.ts';
+import { newMessage } from '../../../src/model/raft/message.ts';
+import { RawNode } from '../../../src/model/raft/raw-node.ts';
+import { etcdRules, type RaftRules } from '../../../src/model/raft/rules.ts';
+import type { Progress } from '../../../src/model/raft/tracker/progress.ts';
 import type {
   Entry,
   MemberId,
@@ -13,7 +13,7 @@ import type {
   ReadState,
   Ready,
   Snapshot,
-} from '../../../src/model/raft/types.js';
+} from '../../../src/model/raft/types.ts';
 
 export const id = (number: number): MemberId => number as MemberId;
 export const ids = (...numbers: number[]): MemberId[] => numbers.map(id);

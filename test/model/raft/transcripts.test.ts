@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { evolveConfig } from './datadriven/config-change.js';
-import { runScript } from './datadriven/runner.js';
+import { evolveConfig } from './datadriven/config-change.ts';
+import { runScript } from './datadriven/runner.ts';
 
 const folder = join(import.meta.dirname, 'transcripts');
 const files = readdirSync(folder).sort();

@@ -1,7 +1,7 @@
 /* Tests the benchmarks that exit after a failed request, as etcd's do. */
 
 import { describe, expect, test } from 'vitest';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 describe.each([
   ['watch-latency', 'faults=[{ at: 500ms, action: partition, target: leader }]'],

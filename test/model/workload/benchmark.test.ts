@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { benchmarkPut } from '../../../src/model/workload/benchmark/put.js';
-import { benchmarkRange } from '../../../src/model/workload/benchmark/range.js';
-import { benchmarkTxnMixed } from '../../../src/model/workload/benchmark/txn-mixed.js';
-import { benchmarkTxnPut } from '../../../src/model/workload/benchmark/txn-put.js';
-import { benchmarkWatchLatency } from '../../../src/model/workload/benchmark/watch-latency.js';
-import { checkPerf } from '../../../src/model/workload/check-perf.js';
-import { runOnConstantEtcd } from './constant-etcd.js';
+import { benchmarkPut } from '../../../src/model/workload/benchmark/put.ts';
+import { benchmarkRange } from '../../../src/model/workload/benchmark/range.ts';
+import { benchmarkTxnMixed } from '../../../src/model/workload/benchmark/txn-mixed.ts';
+import { benchmarkTxnPut } from '../../../src/model/workload/benchmark/txn-put.ts';
+import { benchmarkWatchLatency } from '../../../src/model/workload/benchmark/watch-latency.ts';
+import { checkPerf } from '../../../src/model/workload/check-perf.ts';
+import { runOnConstantEtcd } from './constant-etcd.ts';
 
 const ETCD = { latencyUs: 10_000 };
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { startCompaction } from '../../../src/model/workload/compaction.js';
-import { put, TestCluster } from '../etcd/cluster-fixture.js';
+import { startCompaction } from '../../../src/model/workload/compaction.ts';
+import { put, TestCluster } from '../etcd/cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 

@@ -5,7 +5,7 @@ import {
   Program,
   Simulator,
   type WrittenOptions,
-} from '../../../src/engine/index.js';
+} from '../../../src/engine/index.ts';
 import {
   ETCD_ERRORS,
   type KeyValue,
@@ -15,10 +15,10 @@ import {
   type TxnOperation,
   type TxnOperationResponse,
   type WatchEvent,
-} from '../../../src/model/api/index.js';
-import type { EtcdClient, RequestSender } from '../../../src/model/client/index.js';
-import { keyAt } from '../../../src/model/etcd/storage/population.js';
-import type { TraceRecord, Workload, WorkloadEnv } from '../../../src/model/workload/index.js';
+} from '../../../src/model/api/index.ts';
+import type { EtcdClient, RequestSender } from '../../../src/model/client/index.ts';
+import { keyAt } from '../../../src/model/etcd/storage/population.ts';
+import type { TraceRecord, Workload, WorkloadEnv } from '../../../src/model/workload/index.ts';
 
 /** One call as the workload made it. */
 export interface Call {

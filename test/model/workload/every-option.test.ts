@@ -5,11 +5,11 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { workloads } from '../../../src/model/workload/index.js';
-import { OPERATIONS } from '../../../src/model/workload/mixed/operations.js';
-import { STREAM_OPTIONS } from '../../../src/model/workload/mixed/stream.js';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { workloads } from '../../../src/model/workload/index.ts';
+import { OPERATIONS } from '../../../src/model/workload/mixed/operations.ts';
+import { STREAM_OPTIONS } from '../../../src/model/workload/mixed/stream.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 type Data = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { invoke } from '../../cli/invoke.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const READS = 40;
 

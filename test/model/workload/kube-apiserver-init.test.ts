@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import type { WrittenOptions } from '../../../src/engine/index.js';
-import { kubeApiserverInit } from '../../../src/model/workload/kube-apiserver-init/index.js';
-import { SEEDS } from '../../seeds.js';
-import { type Call, type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.js';
+import type { WrittenOptions } from '../../../src/engine/index.ts';
+import { kubeApiserverInit } from '../../../src/model/workload/kube-apiserver-init/index.ts';
+import { SEEDS } from '../../seeds.ts';
+import { type Call, type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.ts';
 
 const run = (options: ConstantEtcdOptions, written: WrittenOptions = {}): WorkloadRun =>
   runOnConstantEtcd(kubeApiserverInit, written, options);

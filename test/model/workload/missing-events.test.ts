@@ -1,7 +1,7 @@
 /* Tests that watch events which never arrive count against the bounds of their watchers. */
 
 import { describe, expect, test } from 'vitest';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 const watchers = (member: string) => [{ name: 'w', balancer: { name: 'fixed', to: member } }];
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { mixed } from '../../../src/model/workload/mixed/index.js';
-import { type Call, runOnConstantEtcd } from './constant-etcd.js';
+import { mixed } from '../../../src/model/workload/mixed/index.ts';
+import { type Call, runOnConstantEtcd } from './constant-etcd.ts';
 
 const WRITES = { operation: 'put', rate: '200/s', keys: 50 };
 const ETCD = { latencyUs: 10_000, untilUs: 20_000_000 };

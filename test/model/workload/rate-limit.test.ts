@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CONTROLLER_LIMIT, RateLimitClock } from '../../../src/model/workload/rate-limit.js';
-import { SEEDS } from '../../seeds.js';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../../../src/model/workload/rate-limit.ts';
+import { SEEDS } from '../../seeds.ts';
 
 const { burst } = CONTROLLER_LIMIT;
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 /** The mean latency of the RBAC bootstrap's reads, in one-way delays. Undisturbed, it is 13/3. */
 function delaysPerRead(version: string, delayMs: number): number {

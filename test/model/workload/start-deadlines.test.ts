@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/run.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/run.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const run = (text: string) => runScenario(resolved(`name: start\n${text}`), OPTIONS).result;
 const exitsOf = ({ timeline }: ReturnType<typeof run>) =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StreamRecord } from '../../../src/model/workload/mixed/stream-record.js';
+import { StreamRecord } from '../../../src/model/workload/mixed/stream-record.ts';
 
 test("a stream's counts and maximum durations are reset after the warm-up, but are still reported", () => {
   const reported = new Map<string, number>();

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { closedLoop } from '../../../src/model/workload/closed-loop.js';
-import { openLoop } from '../../../src/model/workload/open-loop.js';
-import { sequential } from '../../../src/model/workload/sequential.js';
-import { runOnConstantEtcd } from './constant-etcd.js';
+import { closedLoop } from '../../../src/model/workload/closed-loop.ts';
+import { openLoop } from '../../../src/model/workload/open-loop.ts';
+import { sequential } from '../../../src/model/workload/sequential.ts';
+import { runOnConstantEtcd } from './constant-etcd.ts';
 
 const MIX = { operations: { put: 1, lget: 1, txn: 1 }, 'key-space': 100 };
 const ETCD = { latencyUs: 10_000 };

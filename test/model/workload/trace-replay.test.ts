@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { readTrace } from '../../../src/host/files/trace-file.js';
-import type { TraceRecord } from '../../../src/model/workload/index.js';
-import { RateLimitClock } from '../../../src/model/workload/rate-limit.js';
-import { planReplay } from '../../../src/model/workload/trace-replay/dependencies.js';
-import { traceReplay } from '../../../src/model/workload/trace-replay/index.js';
-import { recordedRequests } from '../../../src/model/workload/trace-replay/recorded-request.js';
-import { measured } from '../../measurements.js';
-import { type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.js';
+import { readTrace } from '../../../src/host/files/trace-file.ts';
+import type { TraceRecord } from '../../../src/model/workload/index.ts';
+import { RateLimitClock } from '../../../src/model/workload/rate-limit.ts';
+import { planReplay } from '../../../src/model/workload/trace-replay/dependencies.ts';
+import { traceReplay } from '../../../src/model/workload/trace-replay/index.ts';
+import { recordedRequests } from '../../../src/model/workload/trace-replay/recorded-request.ts';
+import { measured } from '../../measurements.ts';
+import { type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.ts';
 
 const replay = (records: readonly TraceRecord[], options: ConstantEtcdOptions): WorkloadRun =>
   runOnConstantEtcd(traceReplay, { file: 'recording.jsonl' }, { ...options, recording: records });

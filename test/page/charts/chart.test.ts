@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { roundUp, stableAxisLimit } from '../../../src/page/charts/chart.js';
+import { roundUp, stableAxisLimit } from '../../../src/page/charts/chart.ts';
 
 test.each([
   [0, 1],

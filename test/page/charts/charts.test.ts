@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { linkTo, open, SMALL_RUN, startChromium } from '../chromium.js';
+import { linkTo, open, SMALL_RUN, startChromium } from '../chromium.ts';
 
 const chart = (page: Page, title: string): Locator => page.getByRole('slider', { name: new RegExp(`^${title}\\.`) });
 

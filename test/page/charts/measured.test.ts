@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type Experiment, measuredWith } from '../../../src/page/charts/measured.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { type Experiment, measuredWith } from '../../../src/page/charts/measured.ts';
+import { parseScenario } from '../../../src/scenario/parse.ts';
 
 const fileAt = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const text = fileAt('scenarios/thesis-init-time.yaml');

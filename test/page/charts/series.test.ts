@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { cpuBusy, diskBusy } from '../../../src/page/charts/busy-chart.js';
-import { leaderless, leaderships } from '../../../src/page/charts/leadership.js';
-import { latencyLines, latencyQuantile, visibleRequests } from '../../../src/page/charts/request-dots.js';
-import { errorRates, requestRates, totalRates } from '../../../src/page/charts/request-rates.js';
-import { faultStretches, lengthSec, secondsAt } from '../../../src/page/charts/time.js';
-import { usualWays } from '../../../src/page/charts/usual-hops.js';
-import { QUESTIONS } from '../../../src/page/lessons/questions.js';
-import { simulate } from '../../../src/page/simulate.js';
-import { countedIn } from '../../../src/run/recording/counted.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
+import { cpuBusy, diskBusy } from '../../../src/page/charts/busy-chart.ts';
+import { leaderless, leaderships } from '../../../src/page/charts/leadership.ts';
+import { latencyLines, latencyQuantile, visibleRequests } from '../../../src/page/charts/request-dots.ts';
+import { errorRates, requestRates, totalRates } from '../../../src/page/charts/request-rates.ts';
+import { faultStretches, lengthSec, secondsAt } from '../../../src/page/charts/time.ts';
+import { usualWays } from '../../../src/page/charts/usual-hops.ts';
+import { QUESTIONS } from '../../../src/page/lessons/questions.ts';
+import { simulate } from '../../../src/page/simulate.ts';
+import { countedIn } from '../../../src/run/recording/counted.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
 
 function played(text: string) {
   const answer = simulate({ text, replication: 0, version: 'test', record: true });

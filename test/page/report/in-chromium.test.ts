@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { packForReport } from '../../../src/explain/recording/packed.js';
-import { reportDocument } from '../../../src/explain/report/document.js';
-import { textOfRun } from '../../../src/explain/report/run-list.js';
-import { simulate } from '../../../src/page/simulate.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { open, PLAYGROUND, startChromium } from '../chromium.js';
+import { packForReport } from '../../../src/explain/recording/packed.ts';
+import { reportDocument } from '../../../src/explain/report/document.ts';
+import { textOfRun } from '../../../src/explain/report/run-list.ts';
+import { simulate } from '../../../src/page/simulate.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { open, PLAYGROUND, startChromium } from '../chromium.ts';
 
 const SMALL = ['--set', 'workload.count=20'];
 

@@ -1,8 +1,8 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { unpackRun } from '../../../src/page/share/link.js';
-import { open, SMALL_RUN, startChromium } from '../chromium.js';
+import { unpackRun } from '../../../src/page/share/link.ts';
+import { open, SMALL_RUN, startChromium } from '../chromium.ts';
 
 describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
   let browser: Browser;

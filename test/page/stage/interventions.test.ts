@@ -1,10 +1,10 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { applyEdits } from '../../../src/explain/sentence/edit.js';
-import { simulate } from '../../../src/page/simulate.js';
-import { addFault, faultsOn, INTERVENTIONS, removeFault } from '../../../src/page/stage/interventions.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
+import { applyEdits } from '../../../src/explain/sentence/edit.ts';
+import { simulate } from '../../../src/page/simulate.ts';
+import { addFault, faultsOn, INTERVENTIONS, removeFault } from '../../../src/page/stage/interventions.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
 
 const TEXT = readFileSync('scenarios/leader-crash.yaml', 'utf8').replace('after: 10m', 'after: 12s');
 const AT_US = 5_123_457;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { PUZZLES } from '../../../src/page/puzzles/index.js';
-import { arrange } from '../../../src/page/stage/arrange.js';
-import type { Layout } from '../../../src/page/stage/layout.js';
-import { parseScenario } from '../../../src/scenario/parse.js';
+import { PUZZLES } from '../../../src/page/puzzles/index.ts';
+import { arrange } from '../../../src/page/stage/arrange.ts';
+import type { Layout } from '../../../src/page/stage/layout.ts';
+import { parseScenario } from '../../../src/scenario/parse.ts';
 
 const CARD = { width: 612, height: 350 };
 const PHONE = { width: 314, height: 430 };

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { forgottenVote } from '../../../src/page/lessons/forgotten-vote.js';
-import { replay } from '../../../src/page/simulate.js';
-import { linksOf } from '../../../src/page/stage/links.js';
-import { Scenes } from '../../../src/page/stage/scene.js';
-import { Ways } from '../../../src/page/stage/ways.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
-import { runSchedule } from '../../../src/search/members/run.js';
-import type { FaultStep, Schedule } from '../../../src/search/members/schedule.js';
-import { recorded } from '../recorded.js';
+import { forgottenVote } from '../../../src/page/lessons/forgotten-vote.ts';
+import { replay } from '../../../src/page/simulate.ts';
+import { linksOf } from '../../../src/page/stage/links.ts';
+import { Scenes } from '../../../src/page/stage/scene.ts';
+import { Ways } from '../../../src/page/stage/ways.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
+import { runSchedule } from '../../../src/search/members/run.ts';
+import type { FaultStep, Schedule } from '../../../src/search/members/schedule.ts';
+import { recorded } from '../recorded.ts';
 
 /** The links that are not up `s` seconds after the start, such as `m1-m3 cut`. */
 function brokenAt(run: { readonly recording: Recording }, s: number): readonly string[] {

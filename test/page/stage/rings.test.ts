@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { thinnedRecording } from '../../../src/explain/recording/thinned.js';
-import { fullRingUs, Scenes } from '../../../src/page/stage/scene.js';
-import { Ways } from '../../../src/page/stage/ways.js';
-import { recorded } from '../recorded.js';
+import { thinnedRecording } from '../../../src/explain/recording/thinned.ts';
+import { fullRingUs, Scenes } from '../../../src/page/stage/scene.ts';
+import { Ways } from '../../../src/page/stage/ways.ts';
+import { recorded } from '../recorded.ts';
 
 function ringsOf(faults: string, { raft = '{}', after = '12s' } = {}) {
   const run = recorded(`

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { simulate } from '../../../src/page/simulate.js';
-import { decisiveVoteUs, electionsOf, openingUs } from '../../../src/page/stage/elections.js';
-import { EventTimes } from '../../../src/page/stage/event-times.js';
-import { followRequest } from '../../../src/page/stage/followed-request.js';
-import { Scenes } from '../../../src/page/stage/scene.js';
-import { Ways } from '../../../src/page/stage/ways.js';
+import { simulate } from '../../../src/page/simulate.ts';
+import { decisiveVoteUs, electionsOf, openingUs } from '../../../src/page/stage/elections.ts';
+import { EventTimes } from '../../../src/page/stage/event-times.ts';
+import { followRequest } from '../../../src/page/stage/followed-request.ts';
+import { Scenes } from '../../../src/page/stage/scene.ts';
+import { Ways } from '../../../src/page/stage/ways.ts';
 
 const answer = simulate({
   text: readFileSync('scenarios/leader-crash.yaml', 'utf8').replace('after: 10m', 'after: 24s'),

@@ -6,8 +6,8 @@ import {
   placeMarks,
   type TimeMark,
   zoomView,
-} from '../../../src/page/time/time-bar.js';
-import { recorded } from '../recorded.js';
+} from '../../../src/page/time/time-bar.ts';
+import { recorded } from '../recorded.ts';
 
 const WHOLE = { fromUs: 1e6, toUs: 61e6 };
 

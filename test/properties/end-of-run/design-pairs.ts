@@ -3,8 +3,8 @@
  * setting. A *family* is one kind of pair. No fault begins less than 4 s before the end of a run.
  */
 
-import { Simulator } from '../../../src/engine/index.js';
-import type { SweepAxis } from '../../../src/scenario/index.js';
+import { Simulator } from '../../../src/engine/index.ts';
+import type { SweepAxis } from '../../../src/scenario/index.ts';
 
 export interface DesignPair {
   readonly family: string;

@@ -5,12 +5,12 @@
 
 import { mean, quantile } from 'd3-array';
 import { expect, vi } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import type { RequestKind } from '../../../src/model/workload/index.js';
-import { Pace, type Perform } from '../../../src/model/workload/mixed/pace.js';
-import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
-import { type RunSoFar, runScenario } from '../../../src/run/run.js';
-import type { ResolvedScenario } from '../../../src/scenario/index.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import type { RequestKind } from '../../../src/model/workload/index.ts';
+import { Pace, type Perform } from '../../../src/model/workload/mixed/pace.ts';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.ts';
+import { type RunSoFar, runScenario } from '../../../src/run/run.ts';
+import type { ResolvedScenario } from '../../../src/scenario/index.ts';
 
 export type TrueMetrics = Readonly<Record<string, number | undefined>>;
 

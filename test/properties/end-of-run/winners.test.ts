@@ -6,17 +6,17 @@
 
 import { mean } from 'd3-array';
 import { assert, expect, it } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { type Different, outcomeOf } from '../../../src/analysis/judging/comparison.js';
-import { harmClassOf, withHarmTotals } from '../../../src/analysis/judging/harm.js';
-import { comparisonsOf, winnerOf } from '../../../src/explain/sweep/sweep-comparison.js';
-import { runScenario } from '../../../src/run/run.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import { type DesignRuns, sideBySide } from '../../../src/tools/compare/design-results.js';
-import { LONG_DEADLINE_MS } from '../../set-up/deadlines.js';
-import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.js';
-import { type DesignPair, drawPairs, HEALTHY_FAMILIES } from './design-pairs.js';
-import { type TrueMetrics, trueMetricsOf } from './true-metrics.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { type Different, outcomeOf } from '../../../src/analysis/judging/comparison.ts';
+import { harmClassOf, withHarmTotals } from '../../../src/analysis/judging/harm.ts';
+import { comparisonsOf, winnerOf } from '../../../src/explain/sweep/sweep-comparison.ts';
+import { runScenario } from '../../../src/run/run.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { type DesignRuns, sideBySide } from '../../../src/tools/compare/design-results.ts';
+import { LONG_DEADLINE_MS } from '../../set-up/deadlines.ts';
+import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.ts';
+import { type DesignPair, drawPairs, HEALTHY_FAMILIES } from './design-pairs.ts';
+import { type TrueMetrics, trueMetricsOf } from './true-metrics.ts';
 
 type Winner = Different['winner'];
 

@@ -5,10 +5,10 @@
  */
 
 import { sum } from 'd3-array';
-import type { WatchEvent } from '../../../src/model/api/index.js';
-import type { Observations } from '../../../src/model/observations.js';
-import type { InspectedRun } from '../../../src/run/run.js';
-import { hasFields, list, newestStore, objectOf, type StoredObject } from './stored.js';
+import type { WatchEvent } from '../../../src/model/api/index.ts';
+import type { Observations } from '../../../src/model/observations.ts';
+import type { InspectedRun } from '../../../src/run/run.ts';
+import { hasFields, list, newestStore, objectOf, type StoredObject } from './stored.ts';
 
 /** A user's Deployment, job or bare pod. The name in the first group is also the beginning of its pods' names. */
 const USERS_OBJECT = /^\/registry\/(?:deployments|jobs|pods)\/(churn\/[a-z]+-\d+)$/;

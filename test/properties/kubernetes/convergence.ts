@@ -4,10 +4,10 @@
  */
 
 import { difference, group } from 'd3-array';
-import type { KeyValue } from '../../../src/model/api/index.js';
-import type { KubernetesView, ObjectCopies } from '../../../src/model/workload/kubernetes-view.js';
-import type { InspectedRun } from '../../../src/run/run.js';
-import { hasFields, list, newestStore, objectOf, type StoredObject } from './stored.js';
+import type { KeyValue } from '../../../src/model/api/index.ts';
+import type { KubernetesView, ObjectCopies } from '../../../src/model/workload/kubernetes-view.ts';
+import type { InspectedRun } from '../../../src/run/run.ts';
+import { hasFields, list, newestStore, objectOf, type StoredObject } from './stored.ts';
 
 const RESOURCES = [
   'deployments',

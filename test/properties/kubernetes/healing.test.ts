@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { choicesFor } from '../../../scripts/comparing/choices.mjs';
 // @ts-expect-error: a script without types
 import { drawKubernetes } from '../../../scripts/comparing/draw-kubernetes.mjs';
-import { Sometimes } from '../../seeds.js';
-import { LONG_DEADLINE_MS } from '../../set-up/deadlines.js';
-import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.js';
-import { type HealingScenario, runUntilHealed } from './until-healed.js';
+import { Sometimes } from '../../seeds.ts';
+import { LONG_DEADLINE_MS } from '../../set-up/deadlines.ts';
+import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.ts';
+import { type HealingScenario, runUntilHealed } from './until-healed.ts';
 
 /** A failure prints the scenario as JSON, which `etcdsim run` accepts. @returns a function that gives the run's metrics */
 function expectToHeal<Scenario extends HealingScenario>(scenario: Scenario) {

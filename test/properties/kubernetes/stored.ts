@@ -1,8 +1,8 @@
 /* Reads Kubernetes objects directly from etcd's store, which is the truth that the laws in this folder compare everything with. */
 
-import { type KeyValue, prefixRangeEnd } from '../../../src/model/api/index.js';
-import type { MvccStore } from '../../../src/model/etcd/storage/mvcc-store.js';
-import type { InspectedRun } from '../../../src/run/run.js';
+import { type KeyValue, prefixRangeEnd } from '../../../src/model/api/index.ts';
+import type { MvccStore } from '../../../src/model/etcd/storage/mvcc-store.ts';
+import type { InspectedRun } from '../../../src/run/run.ts';
 
 /** The key of an object, with the fields of any resource that the laws read. */
 export interface StoredObject {

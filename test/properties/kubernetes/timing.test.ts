@@ -8,11 +8,11 @@
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { choicesFor } from '../../../scripts/comparing/choices.mjs';
-import { runScenario } from '../../../src/run/index.js';
-import { confidenceInterval, SIGNIFICANCE_LEVEL } from '../../../src/run/statistics/statistics.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
-import { LONG_DEADLINE_MS } from '../../set-up/deadlines.js';
-import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { confidenceInterval, SIGNIFICANCE_LEVEL } from '../../../src/run/statistics/statistics.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
+import { LONG_DEADLINE_MS } from '../../set-up/deadlines.ts';
+import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.ts';
 
 type Draw = <Value>(...values: Value[]) => Value;
 const DEADLINE = { timeout: LONG_DEADLINE_MS * PROPERTY_TIMES };

@@ -1,10 +1,10 @@
 /* Runs a `kubernetes` scenario until its cluster has healed, and checks the laws of convergence and conservation. */
 
-import { Observations } from '../../../src/model/observations.js';
-import type { InspectedRun } from '../../../src/run/run.js';
-import { inspectedRun } from '../inspected-run.js';
-import { CallHistory, PodHistory } from './conservation.js';
-import { controlPlaneProblems, unfinishedWork } from './convergence.js';
+import { Observations } from '../../../src/model/observations.ts';
+import type { InspectedRun } from '../../../src/run/run.ts';
+import { inspectedRun } from '../inspected-run.ts';
+import { CallHistory, PodHistory } from './conservation.ts';
+import { controlPlaneProblems, unfinishedWork } from './convergence.ts';
 
 /** Durations are written in seconds, and rates per second. */
 export interface HealingScenario {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Axis, columnAxis, scaleOf, spanAxis, tileAxis, valueAxis } from '../../../src/report/figures/axis.js';
+import { type Axis, columnAxis, scaleOf, spanAxis, tileAxis, valueAxis } from '../../../src/report/figures/axis.ts';
 
 const DELAY = { label: 'Delay (ms)', isInHeading: true, hasOwnTicks: true };
 const ticksOf = (axis: Axis, length = 300) => axis.ticks({ length, sizeOf: (text) => 7 * text.length + 6 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { figureSvg } from '../../../src/report/figures/figure.js';
-import { NARROW } from '../../../src/report/figures/plot-frame.js';
+import { figureSvg } from '../../../src/report/figures/figure.ts';
+import { NARROW } from '../../../src/report/figures/plot-frame.ts';
 
 test('on a phone, no vertical line crosses the name of a band', () => {
   const band = { name: 'leader crash', aside: '', fromSec: -1, stepSec: 1, intervals: [[1], [1], [1]] };

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import type { Plot } from '../../../src/report/figures/chart.js';
-import { faultNaming, faultShades } from '../../../src/report/figures/fault-marks.js';
+import type { Plot } from '../../../src/report/figures/chart.ts';
+import { faultNaming, faultShades } from '../../../src/report/figures/fault-marks.ts';
 
 const PLOT = { left: 0, right: 400, top: 20, bottom: 100, x: (sec: number) => 4 * sec } as Plot;
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { figureSvg } from '../../../src/report/figures/figure.js';
-import type { BarFigureSpec, FigureSpec } from '../../../src/run/result.js';
+import { figureSvg } from '../../../src/report/figures/figure.ts';
+import type { BarFigureSpec, FigureSpec } from '../../../src/run/result.ts';
 
 const LINES: FigureSpec = {
   title: 'Time & <place>',

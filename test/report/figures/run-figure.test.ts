@@ -5,13 +5,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { runSection } from '../../../src/explain/report/run-section.js';
-import { verdictOf } from '../../../src/explain/verdict/verdict.js';
-import { workloads } from '../../../src/model/workload/index.js';
-import { figureSvg } from '../../../src/report/figures/figure.js';
-import { countText, countWord } from '../../../src/words/number.js';
-import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
-import { recorded } from '../../page/recorded.js';
+import { runSection } from '../../../src/explain/report/run-section.ts';
+import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
+import { workloads } from '../../../src/model/workload/index.ts';
+import { figureSvg } from '../../../src/report/figures/figure.ts';
+import { countText, countWord } from '../../../src/words/number.ts';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.ts';
+import { recorded } from '../../page/recorded.ts';
 
 const TRACE = fileURLToPath(
   new URL('../../../measurements/kubernetes-1.20-start/init-trace-0ms-round-robin.jsonl.gz', import.meta.url),

@@ -1,16 +1,16 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { sweepFigure, sweepRatioFigure } from '../../../src/explain/sweep/sweep-report.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { BREAKDOWN_TITLES } from '../../../src/explain/why/breakdown.js';
-import { intervalOf, suitsLogScale, valueAxis } from '../../../src/report/figures/axis.js';
-import { cdfFigure } from '../../../src/report/figures/cdf.js';
-import { chartOf, figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figures/figure.js';
-import { NARROW, paperSheet } from '../../../src/report/figures/plot-frame.js';
-import { cutEnds } from '../../../src/report/figures/whisker.js';
-import { pooled } from '../../../src/run/measuring/latency-counts.js';
-import { BALANCER, DELAY, DISK, madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
-import { SEEDS } from '../../seeds.js';
+import { sweepFigure, sweepRatioFigure } from '../../../src/explain/sweep/sweep-report.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { BREAKDOWN_TITLES } from '../../../src/explain/why/breakdown.ts';
+import { intervalOf, suitsLogScale, valueAxis } from '../../../src/report/figures/axis.ts';
+import { cdfFigure } from '../../../src/report/figures/cdf.ts';
+import { chartOf, figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figures/figure.ts';
+import { NARROW, paperSheet } from '../../../src/report/figures/plot-frame.ts';
+import { cutEnds } from '../../../src/report/figures/whisker.ts';
+import { pooled } from '../../../src/run/measuring/latency-counts.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from '../../explain/sweep/made-up-sweep.ts';
+import { SEEDS } from '../../seeds.ts';
 
 /* No figure hides its uncertainty: either the axis covers the whole interval, or an arrow shows where it is clipped. */
 

@@ -2,8 +2,8 @@
 
 import { range } from 'd3-array';
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../scenarios.ts';
 
 const PLAN = `
 name: plan

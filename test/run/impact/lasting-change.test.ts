@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { explainRun, parseScenario } from '../../../src/index.js';
-import { lastingChangeOf } from '../../../src/run/impact/lasting-change.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { explainRun, parseScenario } from '../../../src/index.ts';
+import { lastingChangeOf } from '../../../src/run/impact/lasting-change.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 describe('a lasting change in latency', () => {
   /** Ten requests per second for 20 s after the fault. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { SeenRequest } from '../../../src/run/impact/request-log.js';
-import { isAnyOverloaded, usualQueuesOf, withoutUsualQueues } from '../../../src/run/impact/usual-queues.js';
+import type { SeenRequest } from '../../../src/run/impact/request-log.ts';
+import { isAnyOverloaded, usualQueuesOf, withoutUsualQueues } from '../../../src/run/impact/usual-queues.ts';
 
 const until = (sec: number) => ({ startUs: 0, endUs: sec * 1e6 });
 

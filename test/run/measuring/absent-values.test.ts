@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { compareCells } from '../../../src/analysis/judging/comparison.js';
-import { projectionWarnings } from '../../../src/analysis/judging/projections.js';
-import { estimateOf } from '../../../src/analysis/statistics/estimate.js';
-import { parseScenario, runScenario } from '../../../src/library.js';
-import { RUN_METRICS } from '../../../src/run/measuring/metrics.js';
+import { compareCells } from '../../../src/analysis/judging/comparison.ts';
+import { projectionWarnings } from '../../../src/analysis/judging/projections.ts';
+import { estimateOf } from '../../../src/analysis/statistics/estimate.ts';
+import { parseScenario, runScenario } from '../../../src/library.ts';
+import { RUN_METRICS } from '../../../src/run/measuring/metrics.ts';
 
 const without = { replication: 0, metrics: {} };
 const withOne = (metric: string) => ({ replication: 0, metrics: { [metric]: { value: 1, unit: 'count' } } });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { absencesOf, shiftsOf } from '../../../src/run/measuring/component-shifts.js';
+import { absencesOf, shiftsOf } from '../../../src/run/measuring/component-shifts.ts';
 
 const began = (atUs: number, component: string, machine = 0) =>
   ({ atUs, kind: 'component-began', component, machine }) as const;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { Observations } from '../../../src/model/observations.js';
-import { health } from '../../../src/run/measuring/probes/health.js';
-import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
-import { runScenario } from '../../../src/run/run.js';
-import { OPTIONS, resolved } from '../scenarios.js';
+import { Observations } from '../../../src/model/observations.ts';
+import { health } from '../../../src/run/measuring/probes/health.ts';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.ts';
+import { runScenario } from '../../../src/run/run.ts';
+import { OPTIONS, resolved } from '../scenarios.ts';
 
 test('a cluster counts as leaderless from the moment its leader crashes', () => {
   const scenario = resolved(`

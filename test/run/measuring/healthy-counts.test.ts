@@ -1,7 +1,7 @@
 /* Tests that the counts of trouble can be asserted to be 0 on a healthy run, and that such a 0 causes no warning. */
 
 import { expect, test } from 'vitest';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 const PODS = 'name: pods\nworkload: { kind: kubernetes, nodes: 3, pods: 1/s }\nstop: { after: 3s }\n';
 const WATCHERS = `

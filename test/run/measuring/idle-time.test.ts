@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/index.js';
+import { parseScenario, runScenario } from '../../../src/index.ts';
 
 function run(workload: object, others: object = {}) {
   const scenario = { name: 'idle-time', cluster: { leader: 'm1' }, workload, 'allow-quorum-loss': true, ...others };

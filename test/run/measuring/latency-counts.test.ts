@@ -1,9 +1,9 @@
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { parseScenario } from '../../../src/index.js';
-import { pooled, quantileMs } from '../../../src/run/measuring/latency-counts.js';
-import { runScenario } from '../../../src/run/run.js';
-import { OPTIONS } from '../scenarios.js';
+import { parseScenario } from '../../../src/index.ts';
+import { pooled, quantileMs } from '../../../src/run/measuring/latency-counts.ts';
+import { runScenario } from '../../../src/run/run.ts';
+import { OPTIONS } from '../scenarios.ts';
 
 test('pooled() rounds latencies to three significant digits and merges their counts', () => {
   expect(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseMetric } from '../../../src/run/measuring/metric-key.js';
-import { notInjectedIn } from '../../../src/run/measuring/not-injected.js';
+import { parseMetric } from '../../../src/run/measuring/metric-key.ts';
+import { notInjectedIn } from '../../../src/run/measuring/not-injected.ts';
 
 test.each([
   ['put_latency_p99', { family: 'put_latency', statistic: 'p99' }],

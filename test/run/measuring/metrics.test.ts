@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { declarationOf, matches, STATISTICS } from '../../../src/run/measuring/metrics.js';
-import type { MetricValue } from '../../../src/run/result.js';
+import { declarationOf, matches, STATISTICS } from '../../../src/run/measuring/metrics.ts';
+import type { MetricValue } from '../../../src/run/result.ts';
 
 const GOLDEN = new URL('../../golden/', import.meta.url);
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../src/library.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { parseScenario, runScenario } from '../../../src/library.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const BASE = {
   name: 'test',

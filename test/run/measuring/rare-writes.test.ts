@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 function noWritesSec(fault: string, further = '', cluster = 'leader: m1'): number {
   const parsed = parseScenario(

@@ -6,10 +6,10 @@
 
 import { range } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import type { Assertion } from '../../../src/analysis/judging/assertions.js';
-import { failedRuns } from '../../../src/analysis/judging/judgement.js';
-import { type RunResult, runScenario } from '../../../src/run/index.js';
-import { OPTIONS, resolved } from '../scenarios.js';
+import type { Assertion } from '../../../src/analysis/judging/assertions.ts';
+import { failedRuns } from '../../../src/analysis/judging/judgement.ts';
+import { type RunResult, runScenario } from '../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../scenarios.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

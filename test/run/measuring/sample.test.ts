@@ -1,9 +1,9 @@
 import { serialize } from 'node:v8';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Sample } from '../../../src/run/measuring/sample.js';
-import { mean, quantile } from '../../../src/run/statistics/statistics.js';
-import { SEEDS } from '../../seeds.js';
+import { Sample } from '../../../src/run/measuring/sample.ts';
+import { mean, quantile } from '../../../src/run/statistics/statistics.ts';
+import { SEEDS } from '../../seeds.ts';
 
 function sampleOf(values: Iterable<number>): Sample {
   const sample = new Sample();

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { Simulator } from '../../../src/engine/index.js';
-import { choicesWith, description, PlugInUse, recognise } from '../../../src/host/plug-ins/index.js';
-import { workload } from '../../../src/model/workload/workload.js';
-import { RequestLog } from '../../../src/run/impact/request-log.js';
-import { runScenario } from '../../../src/run/index.js';
-import { headlinesOf } from '../../../src/run/measuring/metrics.js';
-import { isUnanswered, RequestTracker } from '../../../src/run/measuring/request-tracker.js';
-import { OPTIONS, resolved } from '../scenarios.js';
+import type { Simulator } from '../../../src/engine/index.ts';
+import { choicesWith, description, PlugInUse, recognise } from '../../../src/host/plug-ins/index.ts';
+import { workload } from '../../../src/model/workload/workload.ts';
+import { RequestLog } from '../../../src/run/impact/request-log.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { headlinesOf } from '../../../src/run/measuring/metrics.ts';
+import { isUnanswered, RequestTracker } from '../../../src/run/measuring/request-tracker.ts';
+import { OPTIONS, resolved } from '../scenarios.ts';
 
 /** m2 hangs from `at` on, and round robin keeps sending to it. */
 const hanging = (load: string, { at = '500ms', after = '3s', more = '' } = {}) => `

@@ -1,12 +1,12 @@
 // @module-tag long
 import { describe, expect, it, test } from 'vitest';
-import { Fifo, Simulator, Streams, sampler } from '../../../src/engine/index.js';
-import { runSweep } from '../../../src/host/jobs/sweep.js';
-import { runScenario } from '../../../src/run/index.js';
-import { SteadyState } from '../../../src/run/measuring/warm-up.js';
-import { confidenceInterval } from '../../../src/run/statistics/statistics.js';
-import { FRESH_SEED } from '../../seeds.js';
-import { OPTIONS, resolved } from '../scenarios.js';
+import { Fifo, Simulator, Streams, sampler } from '../../../src/engine/index.ts';
+import { runSweep } from '../../../src/host/jobs/sweep.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { SteadyState } from '../../../src/run/measuring/warm-up.ts';
+import { confidenceInterval } from '../../../src/run/statistics/statistics.ts';
+import { FRESH_SEED } from '../../seeds.ts';
+import { OPTIONS, resolved } from '../scenarios.ts';
 
 /** For ten seconds, all members get equal shares of the requests. After that, the balancer has learned that m2 is slow. */
 const LEARNING = `

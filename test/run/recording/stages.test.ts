@@ -1,15 +1,15 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { requestStory } from '../../../src/explain/why/request-story.js';
-import { routesOf } from '../../../src/explain/why/routes.js';
-import { slowestRequest } from '../../../src/run/recording/counted.js';
-import type { Recording } from '../../../src/run/recording/recording.js';
-import { stagesOf } from '../../../src/run/recording/stages.js';
-import { SHIPPED } from '../../explain/sentence/shipped.js';
-import { randomSettings, SMALL } from '../../page/random-runs.js';
-import { recorded } from '../../page/recorded.js';
-import { SEEDS } from '../../seeds.js';
+import { requestStory } from '../../../src/explain/why/request-story.ts';
+import { routesOf } from '../../../src/explain/why/routes.ts';
+import { slowestRequest } from '../../../src/run/recording/counted.ts';
+import type { Recording } from '../../../src/run/recording/recording.ts';
+import { stagesOf } from '../../../src/run/recording/stages.ts';
+import { SHIPPED } from '../../explain/sentence/shipped.ts';
+import { randomSettings, SMALL } from '../../page/random-runs.ts';
+import { recorded } from '../../page/recorded.ts';
+import { SEEDS } from '../../seeds.ts';
 
 /** Requests whose stages leave gaps, run backwards, or do not add up to the time that the client waited. */
 function brokenRows(recording: Recording): readonly number[] {

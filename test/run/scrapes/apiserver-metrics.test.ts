@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Observations } from '../../../src/model/observations.js';
-import { resourceAt } from '../../../src/run/scrapes/api-groups.js';
-import { ApiserverMetrics } from '../../../src/run/scrapes/apiserver-metrics.js';
+import { Observations } from '../../../src/model/observations.ts';
+import { resourceAt } from '../../../src/run/scrapes/api-groups.ts';
+import { ApiserverMetrics } from '../../../src/run/scrapes/apiserver-metrics.ts';
 
 test.each([
   ['/registry/pods/default/a', '', 'pods'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
+import { Streams } from '../../../src/engine/index.ts';
 import {
   confidenceInterval,
   kolmogorovSmirnov,
@@ -9,7 +9,7 @@ import {
   quantile,
   quartiles,
   studentT95,
-} from '../../../src/run/statistics/statistics.js';
+} from '../../../src/run/statistics/statistics.ts';
 
 describe('statistics', () => {
   it("quantile() interpolates between order statistics like R's type 7", () => {

@@ -4,16 +4,16 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Observations } from '../../../src/model/observations.js';
-import { runScenario, UntraceableError } from '../../../src/run/index.js';
-import { TlaTrace } from '../../../src/run/tla/tla-trace.js';
-import { numbered } from '../../../src/run/tla/trace-line.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import { schedules } from '../../../src/tools/check/arbitraries.js';
-import type { Schedule } from '../../../src/tools/check/index.js';
-import { runSchedule } from '../../../src/tools/check/index.js';
-import { SEEDS } from '../../seeds.js';
-import { checkTrace } from './trace-checker.js';
+import { Observations } from '../../../src/model/observations.ts';
+import { runScenario, UntraceableError } from '../../../src/run/index.ts';
+import { TlaTrace } from '../../../src/run/tla/tla-trace.ts';
+import { numbered } from '../../../src/run/tla/trace-line.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { schedules } from '../../../src/tools/check/arbitraries.ts';
+import type { Schedule } from '../../../src/tools/check/index.ts';
+import { runSchedule } from '../../../src/tools/check/index.ts';
+import { SEEDS } from '../../seeds.ts';
+import { checkTrace } from './trace-checker.ts';
 
 function traceOf(yaml: string): { text: string; end: TlaTrace['end'] } {
   const parsed = parseScenario(new TextEncoder().encode(yaml), 'trace.yaml');

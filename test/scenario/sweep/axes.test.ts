@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../../src/engine/index.js';
-import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.js';
+import { groupBy } from '../../../src/engine/index.ts';
+import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.ts';
 
 const DELAY = 'network.members.egress.delay';
 

@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { mean } from '../../../src/run/statistics/statistics.js';
-import { latinHypercube } from '../../../src/scenario/sweep/latin-hypercube.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { mean } from '../../../src/run/statistics/statistics.ts';
+import { latinHypercube } from '../../../src/scenario/sweep/latin-hypercube.ts';
 
 const draws = (seed = 'test') => new Streams(seed).stream('samples');
 

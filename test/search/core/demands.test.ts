@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { withRules } from '../../../src/checking/mutants/mutant.js';
-import { variant } from '../../../src/index.js';
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import type { CoreSchedule, CoreSettings } from '../../../src/search/core/schedule.js';
-import { mutantNamed } from '../../../src/search/counterexample.js';
-import { checkSchedule } from '../../../src/tools/check/check-safety.js';
-import { Script } from './script.js';
+import { withRules } from '../../../src/checking/mutants/mutant.ts';
+import { variant } from '../../../src/index.ts';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import type { CoreSchedule, CoreSettings } from '../../../src/search/core/schedule.ts';
+import { mutantNamed } from '../../../src/search/counterexample.ts';
+import { checkSchedule } from '../../../src/tools/check/check-safety.ts';
+import { Script } from './script.ts';
 
 /** m1 leads, and has committed in its term. */
 const led = (settings: Partial<CoreSettings> = {}) => new Script(settings).step(1, 'campaign').exchange(1, 2, 3, 4, 5);

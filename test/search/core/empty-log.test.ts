@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Stream } from '../../../src/engine/index.js';
-import { drawCluster } from '../../../src/search/core/random-cluster.js';
-import type { CoreSettings } from '../../../src/search/core/schedule.js';
-import { replaySchedule } from '../../../src/search/counterexample.js';
-import { parseGreeting } from '../../../src/tools/check/greeting.js';
-import { Script } from './script.js';
+import { Stream } from '../../../src/engine/index.ts';
+import { drawCluster } from '../../../src/search/core/random-cluster.ts';
+import type { CoreSettings } from '../../../src/search/core/schedule.ts';
+import { replaySchedule } from '../../../src/search/counterexample.ts';
+import { parseGreeting } from '../../../src/tools/check/greeting.ts';
+import { Script } from './script.ts';
 
 test.each<[Partial<CoreSettings>, string]>([
   [{ emptyLog: true }, '1 entry after 0/0'],

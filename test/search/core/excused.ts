@@ -1,7 +1,7 @@
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import type { CoreSchedule } from '../../../src/search/core/schedule.js';
-import type { CheckRunOptions } from '../../../src/search/subject.js';
-import { storedCases } from '../stored-cases.js';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import type { CoreSchedule } from '../../../src/search/core/schedule.ts';
+import type { CheckRunOptions } from '../../../src/search/subject.ts';
+import { storedCases } from '../stored-cases.ts';
 
 /** Schedules that end in a state from which etcd-io/raft does not recover. */
 export const EXCUSED = storedCases<{ name: string; schedule: CoreSchedule }>('core/excused.jsonl');

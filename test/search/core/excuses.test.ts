@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import { mutantNamed } from '../../../src/search/counterexample.js';
-import { EXCUSED, isStuckWithoutExcuse } from './excused.js';
-import { Script } from './script.js';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import { mutantNamed } from '../../../src/search/counterexample.ts';
+import { EXCUSED, isStuckWithoutExcuse } from './excused.ts';
+import { Script } from './script.ts';
 
 test.each(EXCUSED)('a cluster is stuck, and excused, if $name', ({ schedule }) => {
   const { violation, coverage } = runCoreSchedule(schedule);

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { Stream } from '../../../src/engine/index.js';
-import { CALLS } from '../../../src/search/core/comparison/protocol.js';
-import { FEATURE_NAMES, type FeatureName, featureNeededBy } from '../../../src/search/core/features.js';
-import { drawCluster } from '../../../src/search/core/random-cluster.js';
-import { runRandomWalk } from '../../../src/search/core/run.js';
-import type { CoreStep } from '../../../src/search/core/schedule.js';
+import { Stream } from '../../../src/engine/index.ts';
+import { CALLS } from '../../../src/search/core/comparison/protocol.ts';
+import { FEATURE_NAMES, type FeatureName, featureNeededBy } from '../../../src/search/core/features.ts';
+import { drawCluster } from '../../../src/search/core/random-cluster.ts';
+import { runRandomWalk } from '../../../src/search/core/run.ts';
+import type { CoreStep } from '../../../src/search/core/schedule.ts';
 
 /** The features that 30 random runs use. Each run has to recover. */
 function featuresUsed(lacks: readonly FeatureName[]): FeatureName[] {

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { runAndListHealing } from '../../../src/search/core/healing-steps.js';
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import { mutantNamed, replaySchedule } from '../../../src/search/counterexample.js';
-import { keyEventTexts } from '../../../src/search/diagram-folding.js';
-import { explore } from '../../../src/search/explore.js';
-import { counterexampleOf } from '../../../src/search/search.js';
-import { Script } from './script.js';
+import { runAndListHealing } from '../../../src/search/core/healing-steps.ts';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import { mutantNamed, replaySchedule } from '../../../src/search/counterexample.ts';
+import { keyEventTexts } from '../../../src/search/diagram-folding.ts';
+import { explore } from '../../../src/search/explore.ts';
+import { counterexampleOf } from '../../../src/search/search.ts';
+import { Script } from './script.ts';
 
 const mutant = mutantNamed('vote-without-log-check');
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { PRECAUTION_NAMES, type PrecautionName } from '../../../src/search/core/precautions.js';
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import type { CoreSchedule, CoreStep } from '../../../src/search/core/schedule.js';
-import { type Counterexample, mutantNamed, readCounterexample } from '../../../src/search/counterexample.js';
-import { explore } from '../../../src/search/explore.js';
+import { PRECAUTION_NAMES, type PrecautionName } from '../../../src/search/core/precautions.ts';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import type { CoreSchedule, CoreStep } from '../../../src/search/core/schedule.ts';
+import { type Counterexample, mutantNamed, readCounterexample } from '../../../src/search/counterexample.ts';
+import { explore } from '../../../src/search/explore.ts';
 
 const stored = (name: PrecautionName) =>
   readCounterexample(readFileSync(`examples/precautions/${name}.json`, 'utf8')) as Counterexample & {

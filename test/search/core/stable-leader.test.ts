@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { type Mutant, withDecisions, withRules } from '../../../src/checking/mutants/mutant.js';
-import { stableLeaderProperties } from '../../../src/checking/properties.js';
-import { variant } from '../../../src/index.js';
-import { type Message, NONE } from '../../../src/model/raft/types.js';
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import type { CoreSchedule, CoreSettings } from '../../../src/search/core/schedule.js';
-import { mutantNamed } from '../../../src/search/counterexample.js';
-import type { CheckRunOptions } from '../../../src/search/subject.js';
-import { checkSchedule } from '../../../src/tools/check/check-safety.js';
-import { waivedProperties } from '../../../src/tools/check/waivers.js';
-import { Script } from './script.js';
+import { type Mutant, withDecisions, withRules } from '../../../src/checking/mutants/mutant.ts';
+import { stableLeaderProperties } from '../../../src/checking/properties.ts';
+import { variant } from '../../../src/index.ts';
+import { type Message, NONE } from '../../../src/model/raft/types.ts';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import type { CoreSchedule, CoreSettings } from '../../../src/search/core/schedule.ts';
+import { mutantNamed } from '../../../src/search/counterexample.ts';
+import type { CheckRunOptions } from '../../../src/search/subject.ts';
+import { checkSchedule } from '../../../src/tools/check/check-safety.ts';
+import { waivedProperties } from '../../../src/tools/check/waivers.ts';
+import { Script } from './script.ts';
 
 /** Clusters without any fault, whose seeds draw different timeouts and different forms of the disturbances. */
 function quietRuns(settings: Partial<CoreSettings>, more: Partial<CoreSchedule> = {}): CoreSchedule[] {

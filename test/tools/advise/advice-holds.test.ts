@@ -1,13 +1,13 @@
 // @module-tag long
 import { appendFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Study } from '../../../src/host/jobs/study.js';
-import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
-import { advise, advisedDocument } from '../../../src/tools/advise/advise.js';
-import { Runner } from '../../../src/tools/advise/runner.js';
-import { calmDocument } from '../../../src/tools/advise/variant.js';
-import { generatedCluster } from './generated-cluster.js';
-import { judge } from './judge.js';
+import { Study } from '../../../src/host/jobs/study.ts';
+import { SHIPPED_CHOICES } from '../../../src/scenario/index.ts';
+import { advise, advisedDocument } from '../../../src/tools/advise/advise.ts';
+import { Runner } from '../../../src/tools/advise/runner.ts';
+import { calmDocument } from '../../../src/tools/advise/variant.ts';
+import { generatedCluster } from './generated-cluster.ts';
+import { judge } from './judge.ts';
 
 /**
  * Tests one cluster by default, because more clusters take several minutes:

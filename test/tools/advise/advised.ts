@@ -1,13 +1,13 @@
 import { afterAll, beforeAll } from 'vitest';
-import { wrapped } from '../../../src/cli/output/output.js';
-import type { ReportSection } from '../../../src/explain/report/section.js';
-import { sectionsText } from '../../../src/explain/report/section-text.js';
-import { Study } from '../../../src/host/jobs/study.js';
-import { colors } from '../../../src/report/table.js';
-import type { Document } from '../../../src/scenario/change.js';
-import { Runner } from '../../../src/tools/advise/runner.js';
-import { type Checked, calmDocument } from '../../../src/tools/advise/variant.js';
-import { resolved } from '../../run/scenarios.js';
+import { wrapped } from '../../../src/cli/output/output.ts';
+import type { ReportSection } from '../../../src/explain/report/section.ts';
+import { sectionsText } from '../../../src/explain/report/section-text.ts';
+import { Study } from '../../../src/host/jobs/study.ts';
+import { colors } from '../../../src/report/table.ts';
+import type { Document } from '../../../src/scenario/change.ts';
+import { Runner } from '../../../src/tools/advise/runner.ts';
+import { type Checked, calmDocument } from '../../../src/tools/advise/variant.ts';
+import { resolved } from '../../run/scenarios.ts';
 
 /** Opens a single-threaded study that all tests in a file share. */
 export function sharedRunner(): () => Runner {

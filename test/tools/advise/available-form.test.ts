@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { runScenario } from '../../../src/run/run.js';
-import { balancerForReleasedEtcd } from '../../../src/tools/advise/choose-placement.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/run.ts';
+import { balancerForReleasedEtcd } from '../../../src/tools/advise/choose-placement.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const TRANSFER = `name: transfer
 cluster: { members: 3, leader: m1 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { usualTimeouts } from '../../../src/tools/advise/choose-timeouts.js';
+import { usualTimeouts } from '../../../src/tools/advise/choose-timeouts.ts';
 
 const ruleOfThumb = (roundTripMs: number) =>
   usualTimeouts({ roundTripMs, today: { heartbeatMs: 100, electionMs: 1000 }, kinds: ['m1'] }).find(

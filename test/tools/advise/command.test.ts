@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { contentOf, emptyFolder, interrupt, invoke } from '../../cli/invoke.js';
+import { contentOf, emptyFolder, interrupt, invoke } from '../../cli/invoke.ts';
 
 /** Two members are near the client, but the distant third member is the leader. */
 const FAR_LEADER = `

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { selectLowest } from '../../../src/analysis/sweep/selection.js';
-import { type Changes, changed } from '../../../src/scenario/change.js';
-import type { Advice } from '../../../src/tools/advise/advice.js';
-import { diagnose } from '../../../src/tools/advise/diagnose.js';
-import { countElections } from '../../../src/tools/advise/stability.js';
-import { calmDocument } from '../../../src/tools/advise/variant.js';
-import { RUNS_ALL_TESTS } from '../../all-tests.js';
-import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
-import { check, sharedRunner } from './advised.js';
+import { selectLowest } from '../../../src/analysis/sweep/selection.ts';
+import { type Changes, changed } from '../../../src/scenario/change.ts';
+import type { Advice } from '../../../src/tools/advise/advice.ts';
+import { diagnose } from '../../../src/tools/advise/diagnose.ts';
+import { countElections } from '../../../src/tools/advise/stability.ts';
+import { calmDocument } from '../../../src/tools/advise/variant.ts';
+import { RUNS_ALL_TESTS } from '../../all-tests.ts';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.ts';
+import { check, sharedRunner } from './advised.ts';
 
 /** Imported from a real cluster that could not keep a leader: 135 ms RTT, 100 ms election timeout. With 500 ms, its leader was stable. */
 const SHORT_TIMEOUTS = fileURLToPath(new URL('short-timeouts.yaml', import.meta.url));

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { RESOURCES, remediesOf } from '../../../src/analysis/resources.js';
-import { hashScript, moveLeaderScript, statusScript } from '../../../src/explain/etcdctl-scripts.js';
-import type { Advice } from '../../../src/tools/advise/advice.js';
-import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
-import { fixRolloutSection } from '../../../src/tools/advise/rollout-section.js';
-import { wrapLongLines } from '../../../src/words/lines.js';
-import { imported } from '../import/imported.js';
-import { clusterOf, printed } from './advised.js';
+import { RESOURCES, remediesOf } from '../../../src/analysis/resources.ts';
+import { hashScript, moveLeaderScript, statusScript } from '../../../src/explain/etcdctl-scripts.ts';
+import type { Advice } from '../../../src/tools/advise/advice.ts';
+import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.ts';
+import { fixRolloutSection } from '../../../src/tools/advise/rollout-section.ts';
+import { wrapLongLines } from '../../../src/words/lines.ts';
+import { imported } from '../import/imported.ts';
+import { clusterOf, printed } from './advised.ts';
 
 const FLAGS = flagsIn(
   '--pre-vote=true --heartbeat-interval=500 --election-timeout=2500 --quota-backend-bytes=17179869184',

@@ -1,4 +1,4 @@
-import { type Stream, Streams } from '../../../src/engine/index.js';
+import { type Stream, Streams } from '../../../src/engine/index.ts';
 
 /** RTT ranges in ms: within one site, between the zones of a region, and between regions. */
 const REACHES = [

@@ -1,8 +1,8 @@
-import { isMaterial } from '../../../src/analysis/judging/harm.js';
-import { runSweep } from '../../../src/host/jobs/sweep.js';
-import { confidenceInterval, type Interval, mean } from '../../../src/run/statistics/statistics.js';
-import type { Document } from '../../../src/scenario/change.js';
-import { SLOW_SHARE } from './generated-cluster.js';
+import { isMaterial } from '../../../src/analysis/judging/harm.ts';
+import { runSweep } from '../../../src/host/jobs/sweep.ts';
+import { confidenceInterval, type Interval, mean } from '../../../src/run/statistics/statistics.ts';
+import type { Document } from '../../../src/scenario/change.ts';
+import { SLOW_SHARE } from './generated-cluster.ts';
 
 const REPLICATIONS = 8;
 

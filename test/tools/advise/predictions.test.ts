@@ -8,16 +8,16 @@
 
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { runSweep } from '../../../src/host/jobs/sweep.js';
-import { confidenceInterval, type Interval } from '../../../src/run/statistics/statistics.js';
-import { changed, type Document } from '../../../src/scenario/change.js';
-import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
-import type { Advice, Change, TimeoutsRow } from '../../../src/tools/advise/advice.js';
-import { advise, advisedDocument, fixedDocument } from '../../../src/tools/advise/advise.js';
-import { withTimeouts } from '../../../src/tools/advise/variant.js';
-import { drawnCases, recordCase } from '../../drawn-cases.js';
-import { sharedRunner } from './advised.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { runSweep } from '../../../src/host/jobs/sweep.ts';
+import { confidenceInterval, type Interval } from '../../../src/run/statistics/statistics.ts';
+import { changed, type Document } from '../../../src/scenario/change.ts';
+import { SHIPPED_CHOICES } from '../../../src/scenario/index.ts';
+import type { Advice, Change, TimeoutsRow } from '../../../src/tools/advise/advice.ts';
+import { advise, advisedDocument, fixedDocument } from '../../../src/tools/advise/advise.ts';
+import { withTimeouts } from '../../../src/tools/advise/variant.ts';
+import { drawnCases, recordCase } from '../../drawn-cases.ts';
+import { sharedRunner } from './advised.ts';
 
 const runner = sharedRunner();
 

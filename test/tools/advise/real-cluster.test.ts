@@ -1,19 +1,19 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { RESOURCES, remediesOf } from '../../../src/analysis/resources.js';
-import type { ResolvedScenario } from '../../../src/scenario/config.js';
-import type { Advice, Change } from '../../../src/tools/advise/advice.js';
-import { type Rollout, restartRollout } from '../../../src/tools/advise/rollout.js';
-import { fixRolloutSection, rolloutSection } from '../../../src/tools/advise/rollout-section.js';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import type { RealCluster, RealMember } from '../../../src/tools/verify/real/etcd-cluster.js';
-import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../../../src/tools/verify/real/processes.js';
-import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.js';
-import { execFile, spawn } from '../../processes.js';
-import { imported } from '../import/imported.js';
-import { clusterOf, printed, sharedRunner } from './advised.js';
+import { RESOURCES, remediesOf } from '../../../src/analysis/resources.ts';
+import type { ResolvedScenario } from '../../../src/scenario/config.ts';
+import type { Advice, Change } from '../../../src/tools/advise/advice.ts';
+import { type Rollout, restartRollout } from '../../../src/tools/advise/rollout.ts';
+import { fixRolloutSection, rolloutSection } from '../../../src/tools/advise/rollout-section.ts';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import type { RealCluster, RealMember } from '../../../src/tools/verify/real/etcd-cluster.ts';
+import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../../../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.ts';
+import { execFile, spawn } from '../../processes.ts';
+import { imported } from '../import/imported.ts';
+import { clusterOf, printed, sharedRunner } from './advised.ts';
 
 /* Runs the commands that `advise` prints in a shell, against real etcd members. */
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { parseScenario } from '../../../src/scenario/index.js';
-import type { Advice, Change } from '../../../src/tools/advise/advice.js';
-import { adviceReport } from '../../../src/tools/advise/report.js';
-import { situationOf } from '../../../src/tools/advise/situation.js';
-import { calmDocument } from '../../../src/tools/advise/variant.js';
-import { unbroken } from '../../../src/words/number.js';
-import { printed } from './advised.js';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import type { Advice, Change } from '../../../src/tools/advise/advice.ts';
+import { adviceReport } from '../../../src/tools/advise/report.ts';
+import { situationOf } from '../../../src/tools/advise/situation.ts';
+import { calmDocument } from '../../../src/tools/advise/variant.ts';
+import { unbroken } from '../../../src/words/number.ts';
+import { printed } from './advised.ts';
 
 const document = calmDocument({ name: 'mine', workload: { kind: 'sequential', operations: 'put', count: 10 } });
 const parsed = parseScenario(JSON.stringify(document), 'mine.yaml');

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { endpointsRollout, restartRollout, transferRollout } from '../../../src/tools/advise/rollout.js';
-import { check, clusterOf, sharedRunner } from './advised.js';
+import { endpointsRollout, restartRollout, transferRollout } from '../../../src/tools/advise/rollout.ts';
+import { check, clusterOf, sharedRunner } from './advised.ts';
 
 const runner = sharedRunner();
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, it } from 'vitest';
-import { compareRoutings, routingSection } from '../../../src/tools/advise/routing.js';
-import { clusterOf, printed, sharedRunner } from './advised.js';
+import { compareRoutings, routingSection } from '../../../src/tools/advise/routing.ts';
+import { clusterOf, printed, sharedRunner } from './advised.ts';
 
 const runner = sharedRunner();
 

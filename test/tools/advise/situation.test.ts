@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { differingTimeoutsText } from '../../../src/scenario/voters.js';
-import { situationOf } from '../../../src/tools/advise/situation.js';
-import { resolved } from '../../run/scenarios.js';
+import { differingTimeoutsText } from '../../../src/scenario/voters.ts';
+import { situationOf } from '../../../src/tools/advise/situation.ts';
+import { resolved } from '../../run/scenarios.ts';
 
 const scenarioOf = (members: object[], network = {}) =>
   resolved(

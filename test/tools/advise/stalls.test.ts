@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hasEvidence, measureStalls, tailsOf } from '../../../src/tools/advise/stalls.js';
-import { check, clusterOf, sharedRunner } from './advised.js';
+import { hasEvidence, measureStalls, tailsOf } from '../../../src/tools/advise/stalls.ts';
+import { check, clusterOf, sharedRunner } from './advised.ts';
 
 const runner = sharedRunner();
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Document } from '../../../src/scenario/change.js';
-import { situationOf } from '../../../src/tools/advise/situation.js';
-import { calmDocument, withLeaderKills, withSteadyDisks, withTimeouts } from '../../../src/tools/advise/variant.js';
-import { resolved } from '../../run/scenarios.js';
+import type { Document } from '../../../src/scenario/change.ts';
+import { situationOf } from '../../../src/tools/advise/situation.ts';
+import { calmDocument, withLeaderKills, withSteadyDisks, withTimeouts } from '../../../src/tools/advise/variant.ts';
+import { resolved } from '../../run/scenarios.ts';
 
 const SLOW = { fsync: '1ms', 'slow-phases': { fsync: '500ms', between: '1h', lasting: '1m' } };
 const ZONES: Document = calmDocument({

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { PARTIAL_PARTITION, rowOf } from '../../../src/tools/atlas/atlas.js';
-import { ableToLead, connectedDigraphs, describeEdges, undirected } from '../../../src/tools/atlas/digraphs.js';
+import { PARTIAL_PARTITION, rowOf } from '../../../src/tools/atlas/atlas.ts';
+import { ableToLead, connectedDigraphs, describeEdges, undirected } from '../../../src/tools/atlas/digraphs.ts';
 
 const RUNS = { seed: 'test', replications: 1 };
 const ETCD = { preVote: true, checkQuorum: true };

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runCoreSchedule } from '../../../src/search/core/run.js';
-import type { CoreSchedule } from '../../../src/search/core/schedule.js';
-import { mutantNamed } from '../../../src/search/counterexample.js';
-import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
+import { runCoreSchedule } from '../../../src/search/core/run.ts';
+import type { CoreSchedule } from '../../../src/search/core/schedule.ts';
+import { mutantNamed } from '../../../src/search/counterexample.ts';
+import { coreSchedules } from '../../../src/tools/check/arbitraries.ts';
 
 test('a schedule shrunk by fast-check ends at the time of the violation', async () => {
   const mutant = mutantNamed('commit-quorum-off-by-one');

@@ -5,7 +5,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { buildGoProgram, go } from '../../go-programs.js';
+import { buildGoProgram, go } from '../../go-programs.ts';
 
 /** In raft.go, `find` occurs once, and becomes `put`. There `$&` stands for what was found, and `ON` for the change's switch. */
 interface Edit {

@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { Invariant } from '../../../src/checking/index.js';
-import { variant } from '../../../src/model/etcd/variant.js';
-import { Wal } from '../../../src/model/etcd/wal.js';
-import { runScenario } from '../../../src/run/index.js';
-import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
-import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import type { Invariant } from '../../../src/checking/index.ts';
+import { variant } from '../../../src/model/etcd/variant.ts';
+import { Wal } from '../../../src/model/etcd/wal.ts';
+import { runScenario } from '../../../src/run/index.ts';
+import { coreSchedules } from '../../../src/tools/check/arbitraries.ts';
+import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const noMessages: Invariant = {
   property: 'No Messages',

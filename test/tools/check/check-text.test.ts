@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { emptyTally, Search, type Tally } from '../../../src/search/explore.js';
-import { knownText } from '../../../src/tools/check/check-text.js';
+import { emptyTally, Search, type Tally } from '../../../src/search/explore.ts';
+import { knownText } from '../../../src/tools/check/check-text.ts';
 
 test('the summary lists each known behaviour with its total count and earliest run across batches', async () => {
   const search = new Search({ seed: '1', budget: { core: 0, members: 12 } });

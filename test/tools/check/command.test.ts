@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, typed } from '../../cli/invoke.js';
+import { emptyFolder, typed } from '../../cli/invoke.ts';
 
 test.each([
   ['--runs 8 --core-runs 1600', undefined],

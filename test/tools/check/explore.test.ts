@@ -1,13 +1,13 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { mutants } from '../../../src/checking/mutants/index.js';
-import { counterexampleLines } from '../../../src/search/counterexample.js';
-import { explore } from '../../../src/search/explore.js';
-import { counterexampleOf } from '../../../src/search/search.js';
-import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.js';
-import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.js';
-import { RUNS_ALL_TESTS } from '../../all-tests.js';
+import { mutants } from '../../../src/checking/mutants/index.ts';
+import { counterexampleLines } from '../../../src/search/counterexample.ts';
+import { explore } from '../../../src/search/explore.ts';
+import { counterexampleOf } from '../../../src/search/search.ts';
+import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.ts';
+import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.ts';
+import { RUNS_ALL_TESTS } from '../../all-tests.ts';
 
 /** Found within a few runs, so that the tests stay short; `etcdsim check --mutant all` looks for all of them. */
 const QUICK = [

@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { ETCD_ERRORS } from '../../../src/model/api/index.js';
-import { invoke } from '../../cli/invoke.js';
-import { emptyFolder } from '../../empty-folder.js';
+import { ETCD_ERRORS } from '../../../src/model/api/index.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { emptyFolder } from '../../empty-folder.ts';
 
 // The lines of these histories have only the fields that are required. Each begins a second after the one before.
 const call = (request: object, kind: string, revision: number, fields = {}) => ({

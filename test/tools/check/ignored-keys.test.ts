@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { searchSpace } from '../../../src/tools/check/search-space.js';
-import { emptyFolder } from '../../empty-folder.js';
+import { searchSpace } from '../../../src/tools/check/search-space.ts';
+import { emptyFolder } from '../../empty-folder.ts';
 
 const REGIONS = 'network: { zones: { rtt: 70ms, spread: [us, eu, ap] } }';
 

@@ -2,7 +2,7 @@
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, typed } from '../../cli/invoke.js';
+import { emptyFolder, typed } from '../../cli/invoke.ts';
 
 const EXAMPLE = 'examples/variants/lease-reads.js';
 const EARLIER_EXAMPLE = 'test/tools/check/lease-reads-1.8.0.js';

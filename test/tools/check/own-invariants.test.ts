@@ -10,10 +10,10 @@ import {
   type InvariantEvent,
   invariant,
   PlugInError,
-} from '../../../src/index.js';
-import type { MemberEvent } from '../../../src/model/etcd/index.js';
-import { emptyFolder, typed } from '../../cli/invoke.js';
-import { Script } from '../../search/core/script.js';
+} from '../../../src/index.ts';
+import type { MemberEvent } from '../../../src/model/etcd/index.ts';
+import { emptyFolder, typed } from '../../cli/invoke.ts';
+import { Script } from '../../search/core/script.ts';
 
 /** An invariant that calls `test` with each new term. */
 const onTerm = (check: (term: number) => unknown): Invariant => ({

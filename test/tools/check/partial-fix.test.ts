@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, typed } from '../../cli/invoke.js';
+import { emptyFolder, typed } from '../../cli/invoke.ts';
 
 /** Finds the bug of a variant in which a vote goes to the longer log, and mends it for the counterexample's size only. */
 async function partlyMended(flags = '') {

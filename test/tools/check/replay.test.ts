@@ -4,10 +4,10 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type Counterexample, mutantNamed, readCounterexample } from '../../../src/search/counterexample.js';
-import { runAtItsLevel } from '../../../src/search/levels.js';
-import { emptyFolder, inFolder, interrupt, typed } from '../../cli/invoke.js';
-import { withSeedThat } from '../../search/seed-search.js';
+import { type Counterexample, mutantNamed, readCounterexample } from '../../../src/search/counterexample.ts';
+import { runAtItsLevel } from '../../../src/search/levels.ts';
+import { emptyFolder, inFolder, interrupt, typed } from '../../cli/invoke.ts';
+import { withSeedThat } from '../../search/seed-search.ts';
 
 const read = (file: string) => readCounterexample(readFileSync(file, 'utf8')) as Counterexample;
 const unwrapped = (text: string): string => text.replaceAll(/\n +/g, ' ');

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { COUNTED_EVENTS } from '../../../src/search/coverage.js';
-import { CHECKED_FAULTS } from '../../../src/search/members/drawn-faults.js';
-import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
-import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
-import { SEEDS } from '../../seeds.js';
+import { COUNTED_EVENTS } from '../../../src/search/coverage.ts';
+import { CHECKED_FAULTS } from '../../../src/search/members/drawn-faults.ts';
+import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.ts';
+import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.ts';
+import { SEEDS } from '../../seeds.ts';
 
 /* npm run test:safety. A failure prints the shrunk schedule in words. */
 

@@ -2,8 +2,8 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, typed } from '../../cli/invoke.js';
-import { spawnSync } from '../../processes.js';
+import { emptyFolder, typed } from '../../cli/invoke.ts';
+import { spawnSync } from '../../processes.ts';
 
 const COMMANDS = [
   'check --without keep-one-voter --core-runs 120 --seed 1 --jobs 1',

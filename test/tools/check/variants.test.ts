@@ -3,13 +3,13 @@ import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, wri
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { explore } from '../../../src/search/explore.js';
-import { whyNotCore } from '../../../src/search/left-out.js';
-import { runSchedule } from '../../../src/search/members/run.js';
-import { PLAIN_SETTINGS, type Schedule } from '../../../src/search/members/schedule.js';
-import { withPlugInFiles } from '../../../src/search/with-plug-ins.js';
-import { searchSpace } from '../../../src/tools/check/search-space.js';
-import { emptyFolder, typed } from '../../cli/invoke.js';
+import { explore } from '../../../src/search/explore.ts';
+import { whyNotCore } from '../../../src/search/left-out.ts';
+import { runSchedule } from '../../../src/search/members/run.ts';
+import { PLAIN_SETTINGS, type Schedule } from '../../../src/search/members/schedule.ts';
+import { withPlugInFiles } from '../../../src/search/with-plug-ins.ts';
+import { searchSpace } from '../../../src/tools/check/search-space.ts';
+import { emptyFolder, typed } from '../../cli/invoke.ts';
 
 const EXAMPLES = fileURLToPath(new URL('../../../examples/variants/', import.meta.url));
 const quorums = (election: number, commit: number, read: number) => ({

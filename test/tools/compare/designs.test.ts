@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, inFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, inFolder, invoke } from '../../cli/invoke.ts';
 
 const design = (name: string, cluster: string) => `
 name: ${name}

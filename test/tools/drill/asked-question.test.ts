@@ -4,8 +4,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 const PUTS = 'workload: { kind: open-loop, operations: put, rate: 20/s, timeout: 1s }\nstop: { after: 10s }\n';
 const inZones = (name: string, zones: string) =>

@@ -1,7 +1,7 @@
-import { type DrillImpact, drills } from '../../../src/analysis/drills/index.js';
-import { planDrill } from '../../../src/analysis/drills/plan.js';
-import { prepareForDrills } from '../../../src/analysis/drills/prepare.js';
-import type { DrillRow } from '../../../src/host/jobs/study.js';
+import { type DrillImpact, drills } from '../../../src/analysis/drills/index.ts';
+import { planDrill } from '../../../src/analysis/drills/plan.ts';
+import { prepareForDrills } from '../../../src/analysis/drills/prepare.ts';
+import type { DrillRow } from '../../../src/host/jobs/study.ts';
 
 const scenario = prepareForDrills({
   text: 'name: test\ncluster: { members: 3 }\nworkload: { kind: open-loop, operations: put, rate: 50/s }\nfaults: [{ at: 1s, action: crash, target: leader, for: 1s }]',

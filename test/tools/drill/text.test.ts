@@ -1,15 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { DrillBaseline, DrillImpact } from '../../../src/analysis/drills/index.js';
-import { sectionsText } from '../../../src/explain/report/section-text.js';
-import type { DrillRow } from '../../../src/host/jobs/study.js';
-import { colors } from '../../../src/report/table.js';
-import { drillReport } from '../../../src/tools/drill/report.js';
-import { drillCsv, summaryOf } from '../../../src/tools/drill/summary.js';
-import { drillVerdict } from '../../../src/tools/drill/verdict.js';
-import { USUAL } from '../../analysis/drills/requests.js';
-import { SEEDS } from '../../seeds.js';
-import { rowsWith, SETTING } from './made-up-drill.js';
+import type { DrillBaseline, DrillImpact } from '../../../src/analysis/drills/index.ts';
+import { sectionsText } from '../../../src/explain/report/section-text.ts';
+import type { DrillRow } from '../../../src/host/jobs/study.ts';
+import { colors } from '../../../src/report/table.ts';
+import { drillReport } from '../../../src/tools/drill/report.ts';
+import { drillCsv, summaryOf } from '../../../src/tools/drill/summary.ts';
+import { drillVerdict } from '../../../src/tools/drill/verdict.ts';
+import { USUAL } from '../../analysis/drills/requests.ts';
+import { SEEDS } from '../../seeds.ts';
+import { rowsWith, SETTING } from './made-up-drill.ts';
 
 const drillText = (rows: readonly DrillRow[], baseline: readonly DrillBaseline[] = []) =>
   sectionsText(drillReport('', { ...SETTING, rows, baseline }).sections, colors(false));

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
-import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const DATA_SET = ['forecast', 'dataset', '--setting', 'recorded', '--episodes', '8', '--jobs', '1'];
 

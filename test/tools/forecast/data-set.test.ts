@@ -1,14 +1,14 @@
 // @module-tag long
 import { beforeAll, describe, expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { loadModel } from '../../../src/host/files/models.js';
-import { planSessions } from '../../../src/run/forecast/plan.js';
-import { TRAINING_SETTINGS, type TrainingSetting } from '../../../src/run/forecast/training-episode.js';
-import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.js';
-import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.js';
-import { chosenWindows, readDataSet, samplesOf } from '../../../src/tools/forecast/samples.js';
-import { measured } from '../../measurements.js';
-import { FRESH_SEED } from '../../seeds.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { loadModel } from '../../../src/host/files/models.ts';
+import { planSessions } from '../../../src/run/forecast/plan.ts';
+import { TRAINING_SETTINGS, type TrainingSetting } from '../../../src/run/forecast/training-episode.ts';
+import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.ts';
+import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.ts';
+import { chosenWindows, readDataSet, samplesOf } from '../../../src/tools/forecast/samples.ts';
+import { measured } from '../../measurements.ts';
+import { FRESH_SEED } from '../../seeds.ts';
 
 function setting(name: string): TrainingSetting {
   return TRAINING_SETTINGS.find((each) => each.name === name)!;

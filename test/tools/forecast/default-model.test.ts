@@ -1,8 +1,8 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { invoke } from '../../cli/invoke.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const DELAY = '[{ at: 3s, action: egress-delay, target: leader, delay: 300ms }]';
 

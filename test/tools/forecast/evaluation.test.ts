@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { loadModel } from '../../../src/host/files/models.js';
-import { classify } from '../../../src/model/forecast/classifier.js';
-import { nearestNeighbour } from '../../../src/model/forecast/nearest-neighbour.js';
-import { thresholdRule } from '../../../src/model/forecast/threshold-rule.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { loadModel } from '../../../src/host/files/models.ts';
+import { classify } from '../../../src/model/forecast/classifier.ts';
+import { nearestNeighbour } from '../../../src/model/forecast/nearest-neighbour.ts';
+import { thresholdRule } from '../../../src/model/forecast/threshold-rule.ts';
 import {
   evaluate,
   persistenceVerdicts,
   score,
   splitByEpisode,
   verdictsOf,
-} from '../../../src/tools/forecast/evaluation.js';
-import { scoresText } from '../../../src/tools/forecast/evaluation-text.js';
-import { fitThresholds } from '../../../src/tools/forecast/training/thresholds.js';
-import { SEEDS } from '../../seeds.js';
-import { samplesOf } from './samples.js';
+} from '../../../src/tools/forecast/evaluation.ts';
+import { scoresText } from '../../../src/tools/forecast/evaluation-text.ts';
+import { fitThresholds } from '../../../src/tools/forecast/training/thresholds.ts';
+import { SEEDS } from '../../seeds.ts';
+import { samplesOf } from './samples.ts';
 
 test('classification scores match a worked example', () => {
   const truth = [0, 0, 0, 1, 1, 2] as const;

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { runScenario } from '../../../src/run/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const START = 'thesis-init-time';
 const STEADY = 'forecast-value';

@@ -7,8 +7,8 @@
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { drawCase, scoreCase } from '../../../scripts/leader-choice/cases.mjs';
-import { Streams } from '../../../src/engine/index.js';
-import * as library from '../../../src/index.js';
+import { Streams } from '../../../src/engine/index.ts';
+import * as library from '../../../src/index.ts';
 
 /** The default forecaster's mean latency, or start-up time, divided by pick leader's. */
 function ratioOf(scenario: object): number {

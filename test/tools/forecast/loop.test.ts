@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { emptyFolder } from '../../cli/invoke.js';
-import { OPTIONS, resolved } from '../../run/scenarios.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 const MODELS = fileURLToPath(new URL('../../../models/', import.meta.url));
 

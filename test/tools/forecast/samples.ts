@@ -1,6 +1,6 @@
-import type { Stream } from '../../../src/engine/index.js';
-import type { LeaderCondition } from '../../../src/model/forecast/features.js';
-import type { LabelledWindow } from '../../../src/tools/forecast/samples.js';
+import type { Stream } from '../../../src/engine/index.ts';
+import type { LeaderCondition } from '../../../src/model/forecast/features.ts';
+import type { LabelledWindow } from '../../../src/tools/forecast/samples.ts';
 
 /** Typical rates of each state: WAL bytes, client bytes, peer bytes, late heartbeats, slow applies. */
 const TYPICAL: readonly (readonly number[])[] = [

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { invoke } from '../../cli/invoke.js';
+import { invoke } from '../../cli/invoke.ts';
 
 const RECORDING = 'measurements/forecast-windows.csv.gz';
 

@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { readModel } from '../../../src/model/forecast/read-model.js';
-import { score, splitByEpisode, verdictsOf } from '../../../src/tools/forecast/evaluation.js';
-import { trainNetwork } from '../../../src/tools/forecast/training/dense-network.js';
-import { predictWithXgboost, probes } from '../../../src/tools/forecast/training/predictions.js';
-import { trainXgboost } from '../../../src/tools/forecast/training/xgboost.js';
-import { samplesOf } from './samples.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { readModel } from '../../../src/model/forecast/read-model.ts';
+import { score, splitByEpisode, verdictsOf } from '../../../src/tools/forecast/evaluation.ts';
+import { trainNetwork } from '../../../src/tools/forecast/training/dense-network.ts';
+import { predictWithXgboost, probes } from '../../../src/tools/forecast/training/predictions.ts';
+import { trainXgboost } from '../../../src/tools/forecast/training/xgboost.ts';
+import { samplesOf } from './samples.ts';
 
 /* The trainers need their libraries. predictions.test.ts tests the trained models without those libraries. */
 

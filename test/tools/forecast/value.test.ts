@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { CellResult } from '../../../src/analysis/judging/cell.js';
-import { sectionsMarkdown } from '../../../src/explain/report/section-text.js';
-import { comparePolicies } from '../../../src/tools/forecast/value.js';
-import { valueReport } from '../../../src/tools/forecast/value-report.js';
+import type { CellResult } from '../../../src/analysis/judging/cell.ts';
+import { sectionsMarkdown } from '../../../src/explain/report/section-text.ts';
+import { comparePolicies } from '../../../src/tools/forecast/value.ts';
+import { valueReport } from '../../../src/tools/forecast/value-report.ts';
 
 const POLICIES = ['pick-leader', 'pick-leader-forecast'];
 /** A start-up that takes this long was cut off by the end of its run. */

@@ -2,12 +2,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import type { ParsedInput } from '../../../src/tools/import/parsed-input.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { summary } from '../../../src/tools/import/summary.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { page } from './pages.js';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import type { ParsedInput } from '../../../src/tools/import/parsed-input.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { summary } from '../../../src/tools/import/summary.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { page } from './pages.ts';
 
 const pod = (...command: readonly string[]) =>
   `spec: { containers: [{ name: one, command: ${JSON.stringify(command)} }] }`;

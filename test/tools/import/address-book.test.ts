@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { stateOf } from '../../../src/tools/import/explain/state.js';
-import { findingsIn } from '../../../src/tools/import/imported.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { imported } from './imported.js';
+import { stateOf } from '../../../src/tools/import/explain/state.ts';
+import { findingsIn } from '../../../src/tools/import/imported.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { imported } from './imported.ts';
 
 const LOOPBACK = 'https://127.0.0.1:2379';
 const SERVICE = 'https://etcd.store.svc:2379';

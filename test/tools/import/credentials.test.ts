@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { withoutCredentials } from '../../../src/tools/import/log/credentials.js';
-import { importing } from './imported.js';
+import { withoutCredentials } from '../../../src/tools/import/log/credentials.ts';
+import { importing } from './imported.ts';
 
 test.each([
   ['invalid auth token: MadeUpTokenOne.12', 'invalid auth token: ***'],

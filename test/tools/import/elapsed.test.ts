@@ -2,10 +2,10 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readFiles, readText } from '../../../src/tools/import/sources/files.js';
-import { emptyFolder } from '../../cli/invoke.js';
-import { page } from './pages.js';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readFiles, readText } from '../../../src/tools/import/sources/files.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { page } from './pages.ts';
 
 const PROBE = 'etcd_network_peer_round_trip_time_seconds';
 const COMMIT = 'etcd_disk_backend_commit_duration_seconds';

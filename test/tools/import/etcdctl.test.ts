@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readText } from '../../../src/tools/import/sources/files.js';
+import { readText } from '../../../src/tools/import/sources/files.ts';
 
 /* etcdctl's output for the same members, including a learner, in each of its formats. */
 

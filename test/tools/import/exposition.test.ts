@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { readExposition } from '../../../src/tools/import/exposition.js';
-import { scrapeFormat } from '../../../src/tools/import/formats/scrape.js';
-import type { MemberScrape } from '../../../src/tools/import/parsed-input.js';
+import { readExposition } from '../../../src/tools/import/exposition.ts';
+import { scrapeFormat } from '../../../src/tools/import/formats/scrape.ts';
+import type { MemberScrape } from '../../../src/tools/import/parsed-input.ts';
 
 test.each([
   ['x_total 5', 5],

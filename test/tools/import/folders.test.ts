@@ -3,8 +3,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readFiles } from '../../../src/tools/import/sources/files.js';
-import { emptyFolder } from '../../empty-folder.js';
+import { readFiles } from '../../../src/tools/import/sources/files.ts';
+import { emptyFolder } from '../../empty-folder.ts';
 
 function folderWithDropIn(name: string) {
   const folder = emptyFolder();

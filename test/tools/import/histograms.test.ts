@@ -1,8 +1,8 @@
 /* Imports of fsync histograms alone, without the member's id: their unbounded bucket, and whose they are. */
 
 import { describe, expect, test } from 'vitest';
-import { meanUs, Streams, sampler } from '../../../src/engine/index.js';
-import { imported, importing } from './imported.js';
+import { meanUs, Streams, sampler } from '../../../src/engine/index.ts';
+import { imported, importing } from './imported.ts';
 
 const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { probedLines } from './facts/probes.js';
-import { imported } from './imported.js';
-import { idOf, type PageOptions, page } from './pages.js';
+import { probedLines } from './facts/probes.ts';
+import { imported } from './imported.ts';
+import { idOf, type PageOptions, page } from './pages.ts';
 
 /** Two scrapes of each member. The counters start at 1000 and end at the given values. */
 function twoPages(members: readonly PageOptions[]) {

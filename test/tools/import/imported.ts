@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { ResolvedScenario } from '../../../src/scenario/config.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import { type ImportOptions, importCluster } from '../../../src/tools/import/imported.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { summary } from '../../../src/tools/import/summary.js';
-import { emptyFolder, inFolder, invoke } from '../../cli/invoke.js';
+import type { ResolvedScenario } from '../../../src/scenario/config.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { type ImportOptions, importCluster } from '../../../src/tools/import/imported.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { summary } from '../../../src/tools/import/summary.ts';
+import { emptyFolder, inFolder, invoke } from '../../cli/invoke.ts';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { setupsOf } from '../../../src/tools/import/settings/setups.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { imported, importing } from './imported.js';
-import { page } from './pages.js';
+import { setupsOf } from '../../../src/tools/import/settings/setups.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { imported, importing } from './imported.ts';
+import { page } from './pages.ts';
 
 const PAGE = { 'a.txt': page({ member: 'a', fsyncs: 5000 }) };
 const LIST = {

@@ -6,17 +6,17 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { elapsedBetween } from '../../../src/tools/import/elapsed.js';
-import { explain } from '../../../src/tools/import/explain/explain.js';
-import { explanationText } from '../../../src/tools/import/explain/text.js';
-import { readExposition } from '../../../src/tools/import/exposition.js';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { measuredMembers } from '../../../src/tools/import/members.js';
-import type { ParsedInput } from '../../../src/tools/import/parsed-input.js';
-import { readFiles, readText } from '../../../src/tools/import/sources/files.js';
-import { invoke } from '../../cli/invoke.js';
-import { page } from './pages.js';
-import { scrapesOf } from './simulated-scrapes.js';
+import { elapsedBetween } from '../../../src/tools/import/elapsed.ts';
+import { explain } from '../../../src/tools/import/explain/explain.ts';
+import { explanationText } from '../../../src/tools/import/explain/text.ts';
+import { readExposition } from '../../../src/tools/import/exposition.ts';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { measuredMembers } from '../../../src/tools/import/members.ts';
+import type { ParsedInput } from '../../../src/tools/import/parsed-input.ts';
+import { readFiles, readText } from '../../../src/tools/import/sources/files.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { page } from './pages.ts';
+import { scrapesOf } from './simulated-scrapes.ts';
 
 const REVOKED = 'etcd_debugging_lease_revoked_total';
 const COMMIT = 'etcd_disk_backend_commit_duration_seconds';

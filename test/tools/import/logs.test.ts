@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { imported, importing } from './imported.js';
+import { imported, importing } from './imported.ts';
 
 const [A, B, C] = ['a1a1', 'b2b2', 'c3c3'];
 

@@ -3,11 +3,11 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { importOnBusyCores } from '../../../src/tools/import/busy-cores.js';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readFiles, readText } from '../../../src/tools/import/sources/files.js';
-import { measured } from '../../measurements.js';
-import { type PageOptions, page } from './pages.js';
+import { importOnBusyCores } from '../../../src/tools/import/busy-cores.ts';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readFiles, readText } from '../../../src/tools/import/sources/files.ts';
+import { measured } from '../../measurements.ts';
+import { type PageOptions, page } from './pages.ts';
 
 const CORES = 'go_sched_gomaxprocs_threads 4';
 /** The default start time of a scraped process. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { page } from './pages.js';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { page } from './pages.ts';
 
 const LIST = JSON.stringify({
   members: [1, 2, 3].map((i) => ({ ID: 160 + i, name: `m${i}`, clientURLs: [`https://192.0.2.${i}:2379`] })),

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/tools/import/explain/diagnosis.js';
-import { findingsText } from '../../../src/tools/import/explain/presentation.js';
-import { imported } from './imported.js';
+import { diagnose } from '../../../src/tools/import/explain/diagnosis.ts';
+import { findingsText } from '../../../src/tools/import/explain/presentation.ts';
+import { imported } from './imported.ts';
 
 const caseText = (name: string): string => readFileSync(new URL(`cases/${name}`, import.meta.url), 'utf8');
 const voterIds = (files: Record<string, string>) =>

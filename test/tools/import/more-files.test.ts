@@ -9,9 +9,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { UsageError } from '../../../src/cli/failure.js';
-import { SEEDS, Sometimes } from '../../seeds.js';
-import { imported } from './imported.js';
+import { UsageError } from '../../../src/cli/failure.ts';
+import { SEEDS, Sometimes } from '../../seeds.ts';
+import { imported } from './imported.ts';
 
 type File = readonly [path: string, text: string];
 

@@ -1,9 +1,9 @@
 /* Every source either affects the scenario or causes a warning. */
 
 import { expect, test } from 'vitest';
-import { meanUs } from '../../../src/engine/index.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { imported } from './imported.js';
+import { meanUs } from '../../../src/engine/index.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { imported } from './imported.ts';
 
 const command = (...names: readonly string[]): string =>
   `etcd --name ${names[0]} --initial-cluster ${names.map((name, i) => `${name}=http://192.0.2.${i + 1}:2380`)}`;

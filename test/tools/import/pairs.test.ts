@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readFiles } from '../../../src/tools/import/sources/files.js';
-import { measured } from '../../measurements.js';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readFiles } from '../../../src/tools/import/sources/files.ts';
+import { measured } from '../../measurements.ts';
 
 const folder = measured('pairs');
 const clusters = readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>

@@ -3,9 +3,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readPrometheus } from '../../../src/tools/import/sources/prometheus.js';
-import { invoke } from '../../cli/invoke.js';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readPrometheus } from '../../../src/tools/import/sources/prometheus.ts';
+import { invoke } from '../../cli/invoke.ts';
 
 const END_SEC = 1_700_003_600;
 const START_SEC = 1_700_000_000;

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { Load, RealServers } from './real-servers.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { Load, RealServers } from './real-servers.ts';
 
 const PUTS = 40;
 const GETS = 20;

@@ -5,12 +5,12 @@
 
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { diagnose } from '../../../src/tools/import/explain/diagnosis.js';
-import { findingsText } from '../../../src/tools/import/explain/presentation.js';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import { freePorts, signalAndWait } from '../../../src/tools/verify/real/processes.js';
-import { imported } from './imported.js';
-import { RealServers } from './real-servers.js';
+import { diagnose } from '../../../src/tools/import/explain/diagnosis.ts';
+import { findingsText } from '../../../src/tools/import/explain/presentation.ts';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import { freePorts, signalAndWait } from '../../../src/tools/verify/real/processes.ts';
+import { imported } from './imported.ts';
+import { RealServers } from './real-servers.ts';
 
 interface MemberList {
   readonly members: readonly { ID: string; name?: string; peerURLs: string[]; isLearner?: boolean }[];

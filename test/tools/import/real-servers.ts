@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import type { RealCluster, RealMember } from '../../../src/tools/verify/real/etcd-cluster.js';
-import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.js';
-import { freePorts, Processes } from '../../../src/tools/verify/real/processes.js';
-import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.js';
-import { spawn } from '../../processes.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import type { RealCluster, RealMember } from '../../../src/tools/verify/real/etcd-cluster.ts';
+import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.ts';
+import { freePorts, Processes } from '../../../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.ts';
+import { spawn } from '../../processes.ts';
 
 /** The options for starting a cluster. */
 interface ClusterOptions {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { readSeries } from '../../../src/tools/import/exposition.js';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { page } from './pages.js';
+import { readSeries } from '../../../src/tools/import/exposition.ts';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { page } from './pages.ts';
 
 const [START, END] = [1_700_003_600, 1_700_003_660];
 

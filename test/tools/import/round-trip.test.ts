@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { meanUs, Streams } from '../../../src/engine/index.js';
-import { parseScenario, type ResolvedScenario } from '../../../src/scenario/index.js';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import type { Known } from '../../../src/tools/import/knowledge.js';
-import { readFiles } from '../../../src/tools/import/sources/files.js';
-import { emptyFolder, inFolder, invoke, start } from '../../cli/invoke.js';
-import { SEEDS } from '../../seeds.js';
+import { meanUs, Streams } from '../../../src/engine/index.ts';
+import { parseScenario, type ResolvedScenario } from '../../../src/scenario/index.ts';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import type { Known } from '../../../src/tools/import/knowledge.ts';
+import { readFiles } from '../../../src/tools/import/sources/files.ts';
+import { emptyFolder, inFolder, invoke, start } from '../../cli/invoke.ts';
+import { SEEDS } from '../../seeds.ts';
 
 const resolved = (text: string) => (parseScenario(text, 'c.yaml') as { scenario: ResolvedScenario }).scenario;
 

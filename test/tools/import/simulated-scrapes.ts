@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { runScenario } from '../../../src/run/index.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import type { MemberScrape } from '../../../src/tools/import/parsed-input.js';
-import { type Labels, Samples } from '../../../src/tools/import/samples.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import type { MemberScrape } from '../../../src/tools/import/parsed-input.ts';
+import { type Labels, Samples } from '../../../src/tools/import/samples.ts';
 
 const INCIDENTS = fileURLToPath(new URL('../../../scenarios/incidents/', import.meta.url));
 

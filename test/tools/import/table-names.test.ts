@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { importCluster } from '../../../src/tools/import/imported.js';
-import { readText } from '../../../src/tools/import/sources/files.js';
-import { page } from './pages.js';
+import { importCluster } from '../../../src/tools/import/imported.ts';
+import { readText } from '../../../src/tools/import/sources/files.ts';
+import { page } from './pages.ts';
 
 const members = ['a', 'b'].flatMap((member) => readText(page({ member, fsyncs: 500 }), `metrics/m${member}-end.txt`)!);
 const withTable = (text: string) => importCluster([...members, ...readText(text, 'rtt.csv')!]);

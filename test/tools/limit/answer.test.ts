@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { hasNoEffect, type TriedValue } from '../../../src/tools/limit/limit.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { hasNoEffect, type TriedValue } from '../../../src/tools/limit/limit.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const WRITES = `
 name: writes

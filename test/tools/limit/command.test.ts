@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { contentOf, emptyFolder, interrupt, invoke } from '../../cli/invoke.js';
+import { contentOf, emptyFolder, interrupt, invoke } from '../../cli/invoke.ts';
 
 const DELAY = 'network.members.egress.delay';
 const PUTS = `

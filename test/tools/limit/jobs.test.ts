@@ -1,7 +1,7 @@
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest';
-import { Study } from '../../../src/host/jobs/study.js';
-import { invoke } from '../../cli/invoke.js';
+import { Study } from '../../../src/host/jobs/study.ts';
+import { invoke } from '../../cli/invoke.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

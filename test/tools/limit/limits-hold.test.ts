@@ -8,9 +8,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { drawnCases, recordCase } from '../../drawn-cases.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { drawnCases, recordCase } from '../../drawn-cases.ts';
 
 const FRESH_RUNS = 100;
 const MIN_PASSES = 90;

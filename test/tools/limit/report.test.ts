@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 async function sectionOf(vary: string, assertion: string): Promise<string> {
   const file = join(emptyFolder(), 'limit.html');

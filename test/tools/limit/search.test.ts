@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import { SearchRange } from '../../../src/tools/limit/range.js';
-import { bracketsOf, decidingValues, mainBracket, nextPoint, type Tried } from '../../../src/tools/limit/search.js';
+import { SearchRange } from '../../../src/tools/limit/range.ts';
+import { bracketsOf, decidingValues, mainBracket, nextPoint, type Tried } from '../../../src/tools/limit/search.ts';
 
 interface Asked {
   readonly own?: string;

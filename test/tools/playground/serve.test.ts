@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { addressesOf, listeningProblem, servePage } from '../../../src/tools/playground/server.js';
-import { invoke, start } from '../../cli/invoke.js';
-import { IS_POSIX } from '../../platform.js';
+import { addressesOf, listeningProblem, servePage } from '../../../src/tools/playground/server.ts';
+import { invoke, start } from '../../cli/invoke.ts';
+import { IS_POSIX } from '../../platform.ts';
 
 const PAGE = `<title>ä</title>${'text '.repeat(1000)}`;
 

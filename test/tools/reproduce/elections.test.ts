@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, it, test } from 'vitest';
-import { type ElectionConditions, ElectionSeries } from '../../../src/tools/reproduce/election-trials.js';
-import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { splitVoteProbability } from '../../../src/tools/reproduce/suites/availsim.js';
-import { raftPaper, raftPaperWith, readCurves } from '../../../src/tools/reproduce/suites/raft-paper.js';
+import { type ElectionConditions, ElectionSeries } from '../../../src/tools/reproduce/election-trials.ts';
+import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.ts';
+import { splitVoteProbability } from '../../../src/tools/reproduce/suites/availsim.ts';
+import { raftPaper, raftPaperWith, readCurves } from '../../../src/tools/reproduce/suites/raft-paper.ts';
 
 const reference = process.env['ETCDSIM_REFERENCE'];
 

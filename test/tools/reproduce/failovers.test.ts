@@ -1,10 +1,10 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../src/run/statistics/statistics.js';
-import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { REPEATED_KILLS } from '../../../src/tools/reproduce/suites/leader-kill.js';
-import { paused } from '../../../src/tools/reproduce/suites/paused.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../src/run/statistics/statistics.ts';
+import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.ts';
+import { REPEATED_KILLS } from '../../../src/tools/reproduce/suites/leader-kill.ts';
+import { paused } from '../../../src/tools/reproduce/suites/paused.ts';
 
 function metricsOf(name: string, set: Readonly<Record<string, string>>, replication: number) {
   const scenario = shippedScenario(`reproduce/${name}`, set);

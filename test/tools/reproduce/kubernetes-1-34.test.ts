@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runSuite } from '../../../src/tools/reproduce/runner.js';
-import { kubernetes134 } from '../../../src/tools/reproduce/suites/kubernetes-1-34.js';
+import { runSuite } from '../../../src/tools/reproduce/runner.ts';
+import { kubernetes134 } from '../../../src/tools/reproduce/suites/kubernetes-1-34.ts';
 
 test('a simulated Kubernetes 1.34 start-up matches the measured duration and request counts', async () => {
   const { rows } = await runSuite(kubernetes134, { replications: 1, jobs: 1 });

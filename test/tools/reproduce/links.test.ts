@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { erlangB, links, probe } from '../../../src/tools/reproduce/suites/links.js';
+import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.ts';
+import { erlangB, links, probe } from '../../../src/tools/reproduce/suites/links.ts';
 
 test('the Erlang B formula matches published values', () => {
   expect(erlangB(1, 1)).toBeCloseTo(0.5, 9);

@@ -1,8 +1,8 @@
 import { describe, expect, it, test } from 'vitest';
-import { runScenario } from '../../../src/run/index.js';
-import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { pairs, settingsFor } from '../../../src/tools/reproduce/suites/pairs.js';
-import { type Pair, readPairs, SHIPPED_PAIRS } from '../../../src/tools/reproduce/suites/pairs-measured.js';
+import { runScenario } from '../../../src/run/index.ts';
+import { shippedScenario } from '../../../src/tools/reproduce/runner.ts';
+import { pairs, settingsFor } from '../../../src/tools/reproduce/suites/pairs.ts';
+import { type Pair, readPairs, SHIPPED_PAIRS } from '../../../src/tools/reproduce/suites/pairs-measured.ts';
 
 function cited(name: string): Pair {
   return readPairs(SHIPPED_PAIRS).find(({ conditions }) => conditions.name === name)!;

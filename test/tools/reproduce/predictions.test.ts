@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { type Prediction, questionTable, scoredPredictions } from '../../../scripts/accuracy/predictions.js';
-import { RAW_MEASUREMENTS } from '../../../src/tools/reproduce/measurements.js';
+import { type Prediction, questionTable, scoredPredictions } from '../../../scripts/accuracy/predictions.ts';
+import { RAW_MEASUREMENTS } from '../../../src/tools/reproduce/measurements.ts';
 
 type Score = NonNullable<Prediction['score']>[number];
 

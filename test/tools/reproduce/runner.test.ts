@@ -1,10 +1,10 @@
 import { expect, it, test } from 'vitest';
-import { judge } from '../../../src/tools/reproduce/judge.js';
-import { average, medianInterval, pairedRatio, shareInterval } from '../../../src/tools/reproduce/results.js';
-import { runSuite } from '../../../src/tools/reproduce/runner.js';
-import type { Runs } from '../../../src/tools/reproduce/runs.js';
-import type { Measurement, Tolerance } from '../../../src/tools/reproduce/suite.js';
-import { throughput } from '../../../src/tools/reproduce/suites/throughput.js';
+import { judge } from '../../../src/tools/reproduce/judge.ts';
+import { average, medianInterval, pairedRatio, shareInterval } from '../../../src/tools/reproduce/results.ts';
+import { runSuite } from '../../../src/tools/reproduce/runner.ts';
+import type { Runs } from '../../../src/tools/reproduce/runs.ts';
+import type { Measurement, Tolerance } from '../../../src/tools/reproduce/suite.ts';
+import { throughput } from '../../../src/tools/reproduce/suites/throughput.ts';
 
 const BALANCER = 'client.balancer';
 

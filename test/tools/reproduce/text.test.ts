@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { accuracyIn } from '../../../scripts/accuracy/tables.js';
-import { colors } from '../../../src/report/table.js';
-import { suites } from '../../../src/tools/reproduce/index.js';
-import { judge } from '../../../src/tools/reproduce/judge.js';
-import { knownMisses } from '../../../src/tools/reproduce/known-misses.js';
-import type { Measurement } from '../../../src/tools/reproduce/suite.js';
-import { reproduceText } from '../../../src/tools/reproduce/text.js';
+import { accuracyIn } from '../../../scripts/accuracy/tables.ts';
+import { colors } from '../../../src/report/table.ts';
+import { suites } from '../../../src/tools/reproduce/index.ts';
+import { judge } from '../../../src/tools/reproduce/judge.ts';
+import { knownMisses } from '../../../src/tools/reproduce/known-misses.ts';
+import type { Measurement } from '../../../src/tools/reproduce/suite.ts';
+import { reproduceText } from '../../../src/tools/reproduce/text.ts';
 
 /** The error and the tolerance that the table shows. */
 function errorsShown(simulated: number, figure: Pick<Measurement, 'tolerance' | 'absolute'>): string[] {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { runSuite } from '../../../src/tools/reproduce/index.js';
-import { thesisInit } from '../../../src/tools/reproduce/suites/thesis-init.js';
+import { runSuite } from '../../../src/tools/reproduce/index.ts';
+import { thesisInit } from '../../../src/tools/reproduce/suites/thesis-init.ts';
 
 // test/package.test.ts runs all replications, and compares the result with results/.
 test("the thesis's table 6.1 is reproduced within its tolerances", async () => {

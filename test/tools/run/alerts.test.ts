@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { invoke } from '../../cli/invoke.js';
-import { Prometheus } from './prometheus.js';
+import { invoke } from '../../cli/invoke.ts';
+import { Prometheus } from './prometheus.ts';
 
 interface Rule {
   readonly alert: string;

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mean, sum } from 'd3-array';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RunResult } from '../../../src/run/index.js';
-import { invoke } from '../../cli/invoke.js';
-import { Prometheus } from './prometheus.js';
+import type { RunResult } from '../../../src/run/index.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { Prometheus } from './prometheus.ts';
 
 interface Panel {
   readonly title: string;

@@ -4,8 +4,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, inShell, start } from '../../cli/invoke.js';
-import { IS_POSIX } from '../../platform.js';
+import { emptyFolder, inShell, start } from '../../cli/invoke.ts';
+import { IS_POSIX } from '../../platform.ts';
 
 /** One run is short, but the experiments repeat it dozens of times. */
 const SCENARIO = `

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 async function run(...faults: readonly string[]) {
   const folder = emptyFolder();

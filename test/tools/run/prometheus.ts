@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ChildProcess, execFileSync, spawn } from '../../processes.js';
+import { type ChildProcess, execFileSync, spawn } from '../../processes.ts';
 
 export interface RangeResult {
   readonly metric: Readonly<Record<string, string>>;

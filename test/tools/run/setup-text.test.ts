@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { invoke } from '../../cli/invoke.js';
+import { invoke } from '../../cli/invoke.ts';
 
 test.each([
   [[], '3 members, peer RTT 20 ms, client RTT 10 ms, balancer round-robin'],

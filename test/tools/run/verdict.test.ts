@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { explainRun, parseScenario } from '../../../src/index.js';
-import { emptyFolder, inShell, invoke } from '../../cli/invoke.js';
+import { explainRun, parseScenario } from '../../../src/index.ts';
+import { emptyFolder, inShell, invoke } from '../../cli/invoke.ts';
 
 const TEXT = `
 name: two-faults

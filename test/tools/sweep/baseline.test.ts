@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
-import { runSweep } from '../../../src/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { runSweep } from '../../../src/index.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const words = (text: string) => text.split(' ');
 const PUTS = words(

@@ -2,12 +2,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ReportContent } from '../../../src/explain/report/content.js';
-import { textOfRun } from '../../../src/explain/report/run-list.js';
-import * as library from '../../../src/library.js';
-import type { SweepRow } from '../../../src/run/result.js';
-import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import type { ReportContent } from '../../../src/explain/report/content.ts';
+import { textOfRun } from '../../../src/explain/report/run-list.ts';
+import * as library from '../../../src/library.ts';
+import type { SweepRow } from '../../../src/run/result.ts';
+import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const withAxes = (axes: string): string => `name: cases
 cluster: { members: 3, leader: m1 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { parse } from 'csv-parse/sync';
 import { sum } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const words = (text: string) => text.split(' ');
 const BOTH = '--vary balancer=round-robin,pick-leader --jobs 1';

@@ -4,8 +4,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder } from '../../cli/invoke.js';
-import { invokeOn } from '../../cli/invoke-scenario.js';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
 
 const sweep = (scenario: string, ...options: readonly string[]) =>
   invokeOn('sweep', scenario, ...options, '--jobs', '1');

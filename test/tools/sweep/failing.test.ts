@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const SWEEP = 'sweep: { axes: { delay: [0ms, 20ms, 40ms] } }';
 

@@ -2,11 +2,11 @@
 import { appendFileSync, cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { fileInput } from '../../../src/host/files/identity.js';
-import { runSweep } from '../../../src/host/jobs/sweep.js';
-import { contentOf, emptyFolder, invoke, invokeBuilt, type Outcome } from '../../cli/invoke.js';
-import { writeFiles } from '../../files.js';
-import { spawnSync } from '../../processes.js';
+import { fileInput } from '../../../src/host/files/identity.ts';
+import { runSweep } from '../../../src/host/jobs/sweep.ts';
+import { contentOf, emptyFolder, invoke, invokeBuilt, type Outcome } from '../../cli/invoke.ts';
+import { writeFiles } from '../../files.ts';
+import { spawnSync } from '../../processes.ts';
 
 /* How `--resume` and `merge` decide whether two sweeps are the same. */
 

@@ -5,11 +5,11 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import { invokeBuilt, resultsIn } from '../../cli/invoke.js';
-import { execFile } from '../../processes.js';
-import { RealKubernetes } from './real-kubernetes.js';
-import { RealSlurm } from './real-slurm.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import { invokeBuilt, resultsIn } from '../../cli/invoke.ts';
+import { execFile } from '../../processes.ts';
+import { RealKubernetes } from './real-kubernetes.ts';
+import { RealSlurm } from './real-slurm.ts';
 
 /* Runs the examples of docs/guides/experiments.md unchanged, except with 4 shards. The merged results must equal the whole sweep's. */
 

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Streams } from '../../../src/engine/index.js';
-import { invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
-import { FRESH_SEED } from '../../seeds.js';
+import { Streams } from '../../../src/engine/index.ts';
+import { invokeBuilt, resultsIn, start } from '../../cli/invoke.ts';
+import { FRESH_SEED } from '../../seeds.ts';
 
 /*
  * Kills processes in the middle of a sweep. Resuming and merging must then produce the same files as an uninterrupted sweep.

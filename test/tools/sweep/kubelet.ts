@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { type Outcome, start } from '../../cli/invoke.js';
-import { type ChildProcess, spawn } from '../../processes.js';
-import type { RealKubernetes } from './real-kubernetes.js';
+import { type Outcome, start } from '../../cli/invoke.ts';
+import { type ChildProcess, spawn } from '../../processes.ts';
+import type { RealKubernetes } from './real-kubernetes.ts';
 
 /** The pod fields that this kubelet reads. The pod's only container runs etcdsim. */
 interface Pod {

@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync,
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { contentOf, emptyFolder, inShell, invoke, invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
+import { contentOf, emptyFolder, inShell, invoke, invokeBuilt, resultsIn, start } from '../../cli/invoke.ts';
 
 /* Tests of `etcdsim merge` on sweeps that ran with --shard. */
 

@@ -4,10 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { version } from '../../../src/cli/package-info.js';
-import { type SweepIdentity, sweepId } from '../../../src/tools/sweep/identity.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { writeFiles } from '../../files.js';
+import { version } from '../../../src/cli/package-info.ts';
+import { type SweepIdentity, sweepId } from '../../../src/tools/sweep/identity.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
+import { writeFiles } from '../../files.ts';
 
 const SCENARIO = `
 name: crash

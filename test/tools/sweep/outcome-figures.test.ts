@@ -4,19 +4,19 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median, sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
-import { Observations } from '../../../src/model/observations.js';
-import { requestKind } from '../../../src/model/workload/latency-record.js';
-import { valueAxis } from '../../../src/report/figures/axis.js';
-import { chartOf } from '../../../src/report/figures/figure.js';
-import { pageSheet } from '../../../src/report/figures/plot-frame.js';
-import type { Cluster } from '../../../src/run/cluster.js';
-import { OutcomeMeter } from '../../../src/run/measuring/outcomes.js';
-import { RequestTracker } from '../../../src/run/measuring/request-tracker.js';
-import { runScenario } from '../../../src/run/run.js';
-import { parseScenario } from '../../../src/scenario/index.js';
-import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
-import { madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.ts';
+import { Observations } from '../../../src/model/observations.ts';
+import { requestKind } from '../../../src/model/workload/latency-record.ts';
+import { valueAxis } from '../../../src/report/figures/axis.ts';
+import { chartOf } from '../../../src/report/figures/figure.ts';
+import { pageSheet } from '../../../src/report/figures/plot-frame.ts';
+import type { Cluster } from '../../../src/run/cluster.ts';
+import { OutcomeMeter } from '../../../src/run/measuring/outcomes.ts';
+import { RequestTracker } from '../../../src/run/measuring/request-tracker.ts';
+import { runScenario } from '../../../src/run/run.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.ts';
+import { madeUpSweep } from '../../explain/sweep/made-up-sweep.ts';
 
 const SCENARIO = `name: hang
 cluster: { leader: m1 }

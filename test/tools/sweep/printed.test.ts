@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { withoutDistantQuota } from '../../../src/analysis/judging/projections.js';
-import { findBaseline } from '../../../src/analysis/sweep/baseline.js';
-import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.js';
-import { sweepFigure } from '../../../src/explain/sweep/sweep-report.js';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.js';
-import { colors } from '../../../src/report/table.js';
-import { printedSweep } from '../../../src/tools/sweep/printed.js';
-import { invoke } from '../../cli/invoke.js';
-import { DISK, madeUpSweep } from '../../explain/sweep/made-up-sweep.js';
+import { withoutDistantQuota } from '../../../src/analysis/judging/projections.ts';
+import { findBaseline } from '../../../src/analysis/sweep/baseline.ts';
+import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
+import { sweepFigure } from '../../../src/explain/sweep/sweep-report.ts';
+import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { colors } from '../../../src/report/table.ts';
+import { printedSweep } from '../../../src/tools/sweep/printed.ts';
+import { invoke } from '../../cli/invoke.ts';
+import { DISK, madeUpSweep } from '../../explain/sweep/made-up-sweep.ts';
 
 const printed = (swept: SweptScenario, asked?: readonly string[]): string => printedSweep(swept, asked, colors(false));
 

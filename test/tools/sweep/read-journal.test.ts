@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readJournal } from '../../../src/tools/sweep/read-journal.js';
-import { emptyFolder } from '../../cli/invoke.js';
+import { readJournal } from '../../../src/tools/sweep/read-journal.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
 
 const SWEEP = new URL('../../released/0.1.0-b9bc0c0/stored/sweep/cells.jsonl', import.meta.url);
 /** The scenario, and two results. */

@@ -1,9 +1,9 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { COMPONENTS, ControlPlane, type KubernetesPrograms } from '../../../src/tools/verify/real/control-plane.js';
-import { execFile } from '../../processes.js';
-import { RealServers } from '../import/real-servers.js';
-import { Kubelet } from './kubelet.js';
+import { COMPONENTS, ControlPlane, type KubernetesPrograms } from '../../../src/tools/verify/real/control-plane.ts';
+import { execFile } from '../../processes.ts';
+import { RealServers } from '../import/real-servers.ts';
+import { Kubelet } from './kubelet.ts';
 
 const PROGRAMS = Object.fromEntries(['kube-apiserver', ...COMPONENTS, 'openssl'].map((name) => [name, name]));
 

@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import { freePorts } from '../../../src/tools/verify/real/processes.js';
-import { type ChildProcess, execFile, spawn } from '../../processes.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import { freePorts } from '../../../src/tools/verify/real/processes.ts';
+import { type ChildProcess, execFile, spawn } from '../../processes.ts';
 
 /** A Slurm cluster with one node, at 127.0.0.1. */
 export class RealSlurm {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 test('a sampled sweep ranks the settings by their effect, and labels its figure by balancer', async () => {
   const folder = emptyFolder();

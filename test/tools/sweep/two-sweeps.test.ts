@@ -1,7 +1,7 @@
 /* Tests of `merge` on a folder that holds several sweeps, or both a merged sweep and its shards. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const sweep = (delay: string, out: string, ...more: string[]) =>
   invoke(

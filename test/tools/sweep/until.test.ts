@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, invoke, resultsIn } from '../../cli/invoke.js';
+import { emptyFolder, invoke, resultsIn } from '../../cli/invoke.ts';
 
 /* Sweeps whose cells depend on more than their axes: --until, --samples and --where. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { judgeValues, REPLICATIONS, rowOf, ruleOf } from '../../../src/analysis/verify/agreement.js';
-import { type MetricValues, valuesOf } from '../../../src/analysis/verify/observed.js';
-import { Stream } from '../../../src/engine/index.js';
+import { judgeValues, REPLICATIONS, rowOf, ruleOf } from '../../../src/analysis/verify/agreement.ts';
+import { type MetricValues, valuesOf } from '../../../src/analysis/verify/observed.ts';
+import { Stream } from '../../../src/engine/index.ts';
 
 const runsOf = (metric: string, values: readonly number[]): readonly MetricValues[] =>
   Array.from({ length: REPLICATIONS }, (_, i) => ({ [metric]: values[i % values.length]! }));

@@ -1,19 +1,19 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { SIMULATED_CALL_MS, slowedCallers, withOverhead } from '../../../src/analysis/verify/allowance.js';
-import { valuesOf } from '../../../src/analysis/verify/observed.js';
-import { simulatedValues } from '../../../src/analysis/verify/simulated.js';
-import type { RecordedOperation } from '../../../src/checking/history/index.js';
-import { CLIENT_ERRORS } from '../../../src/model/api/index.js';
-import { colors } from '../../../src/report/table.js';
-import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { allowanceFor, compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
-import { trialFiles } from '../../../src/tools/verify/files.js';
-import { judgeRealHistory } from '../../../src/tools/verify/history.js';
-import type { Trial } from '../../../src/tools/verify/real/trial.js';
-import { conclusionOf, verifyText } from '../../../src/tools/verify/text.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { SIMULATED_CALL_MS, slowedCallers, withOverhead } from '../../../src/analysis/verify/allowance.ts';
+import { valuesOf } from '../../../src/analysis/verify/observed.ts';
+import { simulatedValues } from '../../../src/analysis/verify/simulated.ts';
+import type { RecordedOperation } from '../../../src/checking/history/index.ts';
+import { CLIENT_ERRORS } from '../../../src/model/api/index.ts';
+import { colors } from '../../../src/report/table.ts';
+import { shippedScenario } from '../../../src/tools/reproduce/runner.ts';
+import { allowanceFor, compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.ts';
+import { trialFiles } from '../../../src/tools/verify/files.ts';
+import { judgeRealHistory } from '../../../src/tools/verify/history.ts';
+import type { Trial } from '../../../src/tools/verify/real/trial.ts';
+import { conclusionOf, verifyText } from '../../../src/tools/verify/text.ts';
+import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 const CALM = { stallMs: 3, diskStallMs: 1, saturatedRatio: 0, clientBusyRatio: 0.1, packetLatenessMs: 0.05 };
 

@@ -2,20 +2,20 @@
 
 import { median, range } from 'd3-array';
 import { describe, expect, test } from 'vitest';
-import { REPLICATIONS, valuesIn } from '../../../src/analysis/verify/agreement.js';
-import { type MetricValues, MILESTONES } from '../../../src/analysis/verify/observed.js';
-import { simulatedValues } from '../../../src/analysis/verify/simulated.js';
-import { changed, type Document } from '../../../src/scenario/change.js';
-import type { ResolvedScenario } from '../../../src/scenario/index.js';
+import { REPLICATIONS, valuesIn } from '../../../src/analysis/verify/agreement.ts';
+import { type MetricValues, MILESTONES } from '../../../src/analysis/verify/observed.ts';
+import { simulatedValues } from '../../../src/analysis/verify/simulated.ts';
+import { changed, type Document } from '../../../src/scenario/change.ts';
+import type { ResolvedScenario } from '../../../src/scenario/index.ts';
 import {
   type CalibrationSides,
   calibrateCpu,
   fitSpeed,
   withCalibration,
-} from '../../../src/tools/verify/cpu-calibration.js';
-import { planOf, type VerifyPlan } from '../../../src/tools/verify/plan.js';
-import { TrialFailed } from '../../../src/tools/verify/real/clock.js';
-import type { Trial } from '../../../src/tools/verify/real/trial.js';
+} from '../../../src/tools/verify/cpu-calibration.ts';
+import { planOf, type VerifyPlan } from '../../../src/tools/verify/plan.ts';
+import { TrialFailed } from '../../../src/tools/verify/real/clock.ts';
+import type { Trial } from '../../../src/tools/verify/real/trial.ts';
 
 const START_UP = {
   name: 'start',

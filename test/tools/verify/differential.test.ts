@@ -7,14 +7,14 @@ import {
   differingFields,
   type Recording,
   replay,
-} from '../../../scripts/differential/comparison.js';
-import { INTENDED_DIFFERENCES } from '../../../scripts/differential/intended.js';
-import { shifted } from '../../../scripts/differential/offsets.js';
-import { unreachedParts } from '../../../scripts/differential/search.js';
-import { mutants } from '../../../src/checking/mutants/index.js';
-import { emptyFolder } from '../../empty-folder.js';
-import { buildGoProgram } from '../../go-programs.js';
-import { execFile } from '../../processes.js';
+} from '../../../scripts/differential/comparison.ts';
+import { INTENDED_DIFFERENCES } from '../../../scripts/differential/intended.ts';
+import { shifted } from '../../../scripts/differential/offsets.ts';
+import { unreachedParts } from '../../../scripts/differential/search.ts';
+import { mutants } from '../../../src/checking/mutants/index.ts';
+import { emptyFolder } from '../../empty-folder.ts';
+import { buildGoProgram } from '../../go-programs.ts';
+import { execFile } from '../../processes.ts';
 
 /*
  * Compares the simulated server with etcd; see scripts/differential/README.md. Each file in recordings/ has a few steps and the

@@ -8,13 +8,13 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import type { RealMember } from '../../../src/tools/verify/real/etcd-cluster.js';
-import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.js';
-import { Processes } from '../../../src/tools/verify/real/processes.js';
-import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.js';
-import { emptyFolder } from '../../cli/invoke.js';
-import { execFile, spawn } from '../../processes.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import type { RealMember } from '../../../src/tools/verify/real/etcd-cluster.ts';
+import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.ts';
+import { Processes } from '../../../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { execFile, spawn } from '../../processes.ts';
 
 const TAGS = { tags: ['etcd', 'etcdctl'], timeout: 120_000 };
 

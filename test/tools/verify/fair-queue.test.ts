@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { FairQueue } from '../../../src/tools/verify/real/fair-queue.js';
+import { FairQueue } from '../../../src/tools/verify/real/fair-queue.ts';
 
 it('the packet switch lets a small flow overtake a bulk transfer, and keeps the order within each flow', () => {
   const turns: (() => void)[] = [];

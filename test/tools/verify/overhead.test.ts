@@ -1,6 +1,6 @@
 /* What the harness adds to a request depends on the path that the request takes. */
 import { expect, test } from 'vitest';
-import { pathOf } from '../../../src/tools/verify/real/overhead.js';
+import { pathOf } from '../../../src/tools/verify/real/overhead.ts';
 
 const members = ['m1', 'm2', 'm3'].map((name) => ({ name, disk: { wasTracedAt: () => false } }));
 const cluster = { members, founders: members, roles: [{ role: 'leader', member: 'm1', atUs: 0 }] };

@@ -7,10 +7,10 @@ import { chmodSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pathOf } from '../../../scripts/optional-programs.mjs';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import { emptyFolder } from '../../cli/invoke.js';
-import { invokeOn } from '../../cli/invoke-scenario.js';
-import { processesIn, RETRY, verify } from './real-trials.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { invokeOn } from '../../cli/invoke-scenario.ts';
+import { processesIn, RETRY, verify } from './real-trials.ts';
 
 const LOAD = {
   cluster: { members: 3, leader: 'm1' },

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import { emptyFolder } from '../../cli/invoke.js';
-import { buildGoProgram } from '../../go-programs.js';
-import { execFileSync } from '../../processes.js';
-import { processesIn, RETRY, verify } from './real-trials.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { buildGoProgram } from '../../go-programs.ts';
+import { execFileSync } from '../../processes.ts';
+import { processesIn, RETRY, verify } from './real-trials.ts';
 
 /* These tests assert what happened, never how fast: on a busy machine a trial is inconclusive, which is exit code 1. */
 

@@ -5,8 +5,8 @@
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { until } from '../../../src/tools/verify/real/clock.js';
-import { processesIn, RETRY, verify } from './real-trials.js';
+import { until } from '../../../src/tools/verify/real/clock.ts';
+import { processesIn, RETRY, verify } from './real-trials.ts';
 
 const RAFT = { 'heartbeat-interval': '50ms', 'election-timeout': '500ms' };
 const LOAD = { kind: 'open-loop', operations: { put: 1, lget: 1 }, rate: '20/s', timeout: '1s', 'key-space': 5 };

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'csv-parse/sync';
 import { expect } from 'vitest';
-import { emptyFolder } from '../../cli/invoke.js';
-import { spawn } from '../../processes.js';
+import { emptyFolder } from '../../cli/invoke.ts';
+import { spawn } from '../../processes.ts';
 
 const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { NO_ALLOWANCE } from '../../../src/analysis/verify/allowance.js';
-import type { StepAttempt } from '../../../src/analysis/verify/observed.js';
-import { runAndObserve } from '../../../src/analysis/verify/simulated.js';
-import { judgeSteps } from '../../../src/analysis/verify/steps.js';
-import { colors } from '../../../src/report/table.js';
-import { compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
-import { dataRows } from '../../../src/tools/verify/data-rows.js';
-import type { Trial } from '../../../src/tools/verify/real/trial.js';
-import { verifyText } from '../../../src/tools/verify/text.js';
-import { resolved } from '../../run/scenarios.js';
+import { NO_ALLOWANCE } from '../../../src/analysis/verify/allowance.ts';
+import type { StepAttempt } from '../../../src/analysis/verify/observed.ts';
+import { runAndObserve } from '../../../src/analysis/verify/simulated.ts';
+import { judgeSteps } from '../../../src/analysis/verify/steps.ts';
+import { colors } from '../../../src/report/table.ts';
+import { compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.ts';
+import { dataRows } from '../../../src/tools/verify/data-rows.ts';
+import type { Trial } from '../../../src/tools/verify/real/trial.ts';
+import { verifyText } from '../../../src/tools/verify/text.ts';
+import { resolved } from '../../run/scenarios.ts';
 
 function planOf(...faults: readonly object[]) {
   const cluster = { members: ['m1', 'm2', 'm3', { name: 'm4', spare: true }], leader: 'm1' };

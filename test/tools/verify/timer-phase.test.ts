@@ -1,9 +1,9 @@
 // @module-tag long
 /* A real client's polls are not locked to the faults, so the simulated runs must cover every phase. */
 import { expect, test } from 'vitest';
-import { judgeValues, REPLICATIONS, ruleOf } from '../../../src/analysis/verify/agreement.js';
-import { simulatedValues } from '../../../src/analysis/verify/simulated.js';
-import { resolved } from '../../run/scenarios.js';
+import { judgeValues, REPLICATIONS, ruleOf } from '../../../src/analysis/verify/agreement.ts';
+import { simulatedValues } from '../../../src/analysis/verify/simulated.ts';
+import { resolved } from '../../run/scenarios.ts';
 
 const TRANSFERS = `
 name: transfers

@@ -6,13 +6,13 @@
  */
 
 import { min, sum } from 'd3-array';
-import { requestsIn } from '../../../run/summary/slices.js';
-import { overlapOf, type RunSummary, type Span } from '../../../run/summary/summary.js';
-import { hasOpenOutage } from './benefit.js';
-import { DATING_ERROR_US, type DamageKind, damagesOf, hasBegunBefore, slicesIn } from './damage.js';
-import type { Subset } from './experiment-runner.js';
-import type { Step } from './plan.js';
-import { isSteadilyAbove, latencyWindowsOf, meanLatencyUs } from './step-latency.js';
+import { requestsIn } from '../../../run/summary/slices.ts';
+import { overlapOf, type RunSummary, type Span } from '../../../run/summary/summary.ts';
+import { hasOpenOutage } from './benefit.ts';
+import { DATING_ERROR_US, type DamageKind, damagesOf, hasBegunBefore, slicesIn } from './damage.ts';
+import type { Subset } from './experiment-runner.ts';
+import type { Step } from './plan.ts';
+import { isSteadilyAbove, latencyWindowsOf, meanLatencyUs } from './step-latency.ts';
 
 /** A share of failed requests that is this many times as high as before the first step is new trouble. */
 const MIN_RISE_FACTOR = 1.25;

@@ -5,14 +5,14 @@
  * so the experiments (findings.ts) keep or remove them together.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import type { FaultConfig } from '../../../model/faults/index.js';
-import { outcomeOfFault } from '../../../run/measuring/not-injected.js';
-import { faultSpans } from '../../../run/recording/fault-spans.js';
-import type { RunSummary } from '../../../run/summary/summary.js';
-import { builtInFault } from '../../../scenario/built-ins.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import type { Subset } from './experiment-runner.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { FaultConfig } from '../../../model/faults/index.ts';
+import { outcomeOfFault } from '../../../run/measuring/not-injected.ts';
+import { faultSpans } from '../../../run/recording/fault-spans.ts';
+import type { RunSummary } from '../../../run/summary/summary.ts';
+import { builtInFault } from '../../../scenario/built-ins.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import type { Subset } from './experiment-runner.ts';
 
 /** Lists the faults of each incident, by their indexes in the scenario. The run tells which members a role or a zone stood for. */
 export function incidentsOf({ cluster, faults }: ResolvedScenario, run: RunSummary): readonly Subset[] {

@@ -9,11 +9,11 @@ import {
   lastingChangeAgainst,
   type RequestGroup,
   windowStartUs,
-} from '../../../run/impact/lasting-change.js';
-import { requestsIn } from '../../../run/summary/slices.js';
-import type { RunSummary } from '../../../run/summary/summary.js';
-import { builtInBalancer } from '../../../scenario/built-ins.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
+} from '../../../run/impact/lasting-change.ts';
+import { requestsIn } from '../../../run/summary/slices.ts';
+import type { RunSummary } from '../../../run/summary/summary.ts';
+import { builtInBalancer } from '../../../scenario/built-ins.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
 
 export interface LastingEffect extends LastingChange {
   /** Whether the balancer has yet to poll the members since the last fault, which may undo the change. */

@@ -6,10 +6,10 @@
  */
 
 import { max } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { type FaultSpan, faultSpans, isOverAtOnce } from '../../../run/recording/fault-spans.js';
-import type { RunSummary } from '../../../run/summary/summary.js';
-import type { ExperimentRunner, Subset } from './experiment-runner.js';
+import { groupBy } from '../../../engine/index.ts';
+import { type FaultSpan, faultSpans, isOverAtOnce } from '../../../run/recording/fault-spans.ts';
+import type { RunSummary } from '../../../run/summary/summary.ts';
+import type { ExperimentRunner, Subset } from './experiment-runner.ts';
 
 export interface Step {
   readonly atUs: number;

@@ -9,7 +9,7 @@
  */
 
 import { greatest } from 'd3-array';
-import { lengthOf, type RunSummary, type Span } from '../../../run/summary/summary.js';
+import { lengthOf, type RunSummary, type Span } from '../../../run/summary/summary.ts';
 import {
   endsDamage,
   harmOf,
@@ -19,7 +19,7 @@ import {
   meansWithoutFailuresUs,
   type RemedyPair,
   rankOf,
-} from './benefit.js';
+} from './benefit.ts';
 import {
   amountOf,
   type DamageKind,
@@ -29,10 +29,10 @@ import {
   isCount,
   isTrifle,
   WHOLE_RUN,
-} from './damage.js';
-import type { Step } from './plan.js';
-import { isClearRise } from './step-damage.js';
-import { afterDamage, isSteadilyAbove, latencyWindowsOf, meanLatencyUs, wasLatencyRaised } from './step-latency.js';
+} from './damage.ts';
+import type { Step } from './plan.ts';
+import { isClearRise } from './step-damage.ts';
+import { afterDamage, isSteadilyAbove, latencyWindowsOf, meanLatencyUs, wasLatencyRaised } from './step-latency.ts';
 
 /** How much of one kind of damage a step takes away. The amounts are counts, or times in µs. */
 export interface Benefit {

@@ -9,8 +9,8 @@
  */
 
 import { greatest, min, sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import type { RunSummary, Span } from '../../../run/summary/summary.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { RunSummary, Span } from '../../../run/summary/summary.ts';
 import {
   amountOf,
   DAMAGE_KINDS,
@@ -22,8 +22,8 @@ import {
   isOfRequests,
   isRelative,
   WHOLE_RUN,
-} from './damage.js';
-import type { Step } from './plan.js';
+} from './damage.ts';
+import type { Step } from './plan.ts';
 
 /** What one step adds to one kind of damage. */
 export interface Gain {

@@ -9,9 +9,9 @@
  * `watch_event_latency_agents_mean` shows that harm.
  */
 
-import { parseMetric } from '../../../run/measuring/metric-key.js';
-import { declarationOf, GOALS } from '../../../run/measuring/metrics.js';
-import type { RunSummary } from '../../../run/summary/summary.js';
+import { parseMetric } from '../../../run/measuring/metric-key.ts';
+import { declarationOf, GOALS } from '../../../run/measuring/metrics.ts';
+import type { RunSummary } from '../../../run/summary/summary.ts';
 
 /** The mean latency as etcd's tools print it. For `benchmark watch-latency`, no other metric covers the watch events. */
 const BENCHMARK_MEAN = 'benchmark_average';

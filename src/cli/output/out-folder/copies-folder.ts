@@ -5,7 +5,7 @@
 
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
-import { checksumOf, readInventory } from './inventory.js';
+import { checksumOf, readInventory } from './inventory.ts';
 
 export const COPIES_FOLDER = 'plug-in-copies';
 

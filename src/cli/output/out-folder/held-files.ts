@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
-import { checkNotHeld } from '../whole-file.js';
-import { readInventory } from './inventory.js';
+import { checkNotHeld } from '../whole-file.ts';
+import { readInventory } from './inventory.ts';
 
 /** @throws the error EBUSY if a file is held that belongs to this kind of results (its *owner*, see inventory.ts) */
 export async function checkResultsNotHeld(folder: string, owner: string): Promise<void> {

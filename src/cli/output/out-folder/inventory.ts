@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { statIfExists } from '../whole-file.js';
+import { statIfExists } from '../whole-file.ts';
 
 /** The inventory's file name. It has no extension, so that `*.json` does not match it. */
 export const INVENTORY = '.etcdsim-files';

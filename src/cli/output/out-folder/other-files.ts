@@ -5,8 +5,8 @@
 
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
-import { printStderr } from '../output.js';
-import { KEPT_FOLDER_PREFIX } from './replace-results.js';
+import { printStderr } from '../output.ts';
+import { KEPT_FOLDER_PREFIX } from './replace-results.ts';
 
 const MAX_NAMES = 12;
 

@@ -13,12 +13,12 @@
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeFolder } from '../out-files.js';
-import type { FileContent } from '../out-stream.js';
-import { printStderr } from '../output.js';
-import { checkNotHeld } from '../whole-file.js';
-import { checksumOf, INVENTORY, type Inventory, inventoryText, readInventory } from './inventory.js';
-import { Staging } from './staging.js';
+import { makeFolder } from '../out-files.ts';
+import type { FileContent } from '../out-stream.ts';
+import { printStderr } from '../output.ts';
+import { checkNotHeld } from '../whole-file.ts';
+import { checksumOf, INVENTORY, type Inventory, inventoryText, readInventory } from './inventory.ts';
+import { Staging } from './staging.ts';
 
 /** How the names of the subfolders with kept files begin. */
 export const KEPT_FOLDER_PREFIX = 'kept-';

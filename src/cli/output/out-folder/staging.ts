@@ -6,10 +6,10 @@
 import { existsSync, lstatSync, readFileSync, renameSync } from 'node:fs';
 import { access, constants, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { UsageError } from '../../failure.js';
-import { makeFolder } from '../out-files.js';
-import type { FileContent } from '../out-stream.js';
-import { checkNotHeld, createFile, removeAtExit, statIfExists, withPathInError, writeWhole } from '../whole-file.js';
+import { UsageError } from '../../failure.ts';
+import { makeFolder } from '../out-files.ts';
+import type { FileContent } from '../out-stream.ts';
+import { checkNotHeld, createFile, removeAtExit, statIfExists, withPathInError, writeWhole } from '../whole-file.ts';
 
 const PREFIX = '.etcdsim-staging-';
 

@@ -9,7 +9,7 @@
  */
 
 import type { AnyNode, Identifier, Literal, Pattern } from 'acorn';
-import type { Syntax } from './syntax.js';
+import type { Syntax } from './syntax.ts';
 
 /** The parameter through which such a function gets its `Host`. */
 export const HOST = '__etcdsim';

@@ -10,10 +10,10 @@ import nodeModule, { createRequire } from 'node:module';
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { resolve as resolveUrl } from 'import-meta-resolve';
-import { importUrl } from '../import-file.js';
-import type { Host } from './as-function.js';
-import { foreignModule, type ModuleFile } from './module-file.js';
-import type { ModuleGraph } from './module-graph.js';
+import { importUrl } from '../import-file.ts';
+import type { Host } from './as-function.ts';
+import { foreignModule, type ModuleFile } from './module-file.ts';
+import type { ModuleGraph } from './module-graph.ts';
 
 type Namespace = Record<string, unknown>;
 

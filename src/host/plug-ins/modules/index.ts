@@ -1,4 +1,4 @@
-export { Evaluation } from './evaluation.js';
-export { type ModuleFile, packageFilesAbove } from './module-file.js';
-export { ModuleGraph } from './module-graph.js';
-export { partsOf, type UsedPackage } from './plug-in-parts.js';
+export { Evaluation } from './evaluation.ts';
+export { type ModuleFile, packageFilesAbove } from './module-file.ts';
+export { ModuleGraph } from './module-graph.ts';
+export { partsOf, type UsedPackage } from './plug-in-parts.ts';

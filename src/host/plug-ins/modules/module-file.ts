@@ -8,12 +8,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { compileFunction } from 'node:vm';
-import { fingerprint } from '../../files/fingerprints.js';
-import { plugInPaths } from '../source-line.js';
-import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.js';
-import { externalDependencyOf } from './outside.js';
-import { withoutTypes } from './strip-types.js';
-import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.js';
+import { fingerprint } from '../../files/fingerprints.ts';
+import { plugInPaths } from '../source-line.ts';
+import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.ts';
+import { externalDependencyOf } from './outside.ts';
+import { withoutTypes } from './strip-types.ts';
+import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.ts';
 
 /** The two ways to load a module, which find packages differently. */
 export type LoadMethod = 'import' | 'require';

@@ -11,7 +11,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
-import { foreignModule, type LoadMethod, type ModuleFile, readModule, sharedModule } from './module-file.js';
+import { foreignModule, type LoadMethod, type ModuleFile, readModule, sharedModule } from './module-file.ts';
 
 const DIST = fileURLToPath(new URL('../../../../dist/', import.meta.url));
 /** A plug-in that imports `etcdsim` gets the library of this program, whether or not its folder has such a package. */

@@ -5,8 +5,8 @@
 
 import { realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { type ModuleFile, packageFilesAbove } from './module-file.js';
-import type { ModuleGraph } from './module-graph.js';
+import { type ModuleFile, packageFilesAbove } from './module-file.ts';
+import type { ModuleGraph } from './module-graph.ts';
 
 export interface UsedPackage {
   /** As it is imported. */

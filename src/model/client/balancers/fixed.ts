@@ -1,6 +1,6 @@
-import { pollLeader } from '../leader-poll.js';
-import { balancer } from '../policy.js';
-import { picksByName, QUEUE } from './pick-results.js';
+import { pollLeader } from '../leader-poll.ts';
+import { balancer } from '../policy.ts';
+import { picksByName, QUEUE } from './pick-results.ts';
 
 /**
  * Sends everything to one member, to measure one path by itself.

@@ -1,5 +1,5 @@
-import { routingByFitness } from '../fitness/routing.js';
-import { balancer } from '../policy.js';
+import { routingByFitness } from '../fitness/routing.ts';
+import { balancer } from '../policy.ts';
 
 /**
  * A balancer that sends unary calls to the leader, and spreads watch and keep-alive streams round robin.

@@ -1,5 +1,5 @@
-import { balancer, type ChannelControl, type PickableSubconnection, type PolicyEnv } from '../policy.js';
-import { pickIfReady } from './pick-results.js';
+import { balancer, type ChannelControl, type PickableSubconnection, type PolicyEnv } from '../policy.ts';
+import { pickIfReady } from './pick-results.ts';
 
 /** How long the endpoint that was drawn at the start may take to connect once another one is ready, µs. */
 const HEAD_START_US = 1_000_000;

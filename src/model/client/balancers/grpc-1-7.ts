@@ -1,6 +1,6 @@
-import type { StatusCode } from '../../api/index.js';
-import { balancer, type ChannelControl, type PickableSubconnection, type PolicyEnv } from '../policy.js';
-import { pickIfReady } from './pick-results.js';
+import type { StatusCode } from '../../api/index.ts';
+import { balancer, type ChannelControl, type PickableSubconnection, type PolicyEnv } from '../policy.ts';
+import { pickIfReady } from './pick-results.ts';
 
 /** Errors after which the client changes to another endpoint. Source: clientv3 3.3 retry.go. */
 const SWITCH_AFTER: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineExceeded', 'Internal']);

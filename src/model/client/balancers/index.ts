@@ -1,22 +1,22 @@
-import type { PickerPolicy } from '../policy.js';
-import { fixed } from './fixed.js';
-import { followLeader } from './follow-leader.js';
-import { grpc10 } from './grpc-1-0.js';
-import { grpc17 } from './grpc-1-7.js';
-import { leaderAware } from './leader-aware.js';
-import { leastRequest } from './least-request.js';
-import { nearest } from './nearest.js';
-import { nearestHealthy } from './nearest-healthy.js';
-import { outlierDetectionAround } from './outlier-detection.js';
-import { peakEwma } from './peak-ewma.js';
-import { pickFirst } from './pick-first.js';
-import { pickLeader } from './pick-leader.js';
-import { pickLeaderForecast } from './pick-leader-forecast.js';
-import { random } from './random.js';
-import { roundRobin } from './round-robin.js';
-import { service } from './service.js';
-import { weightedRoundRobin } from './weighted-round-robin.js';
-import { writesToLeader } from './writes-to-leader.js';
+import type { PickerPolicy } from '../policy.ts';
+import { fixed } from './fixed.ts';
+import { followLeader } from './follow-leader.ts';
+import { grpc10 } from './grpc-1-0.ts';
+import { grpc17 } from './grpc-1-7.ts';
+import { leaderAware } from './leader-aware.ts';
+import { leastRequest } from './least-request.ts';
+import { nearest } from './nearest.ts';
+import { nearestHealthy } from './nearest-healthy.ts';
+import { outlierDetectionAround } from './outlier-detection.ts';
+import { peakEwma } from './peak-ewma.ts';
+import { pickFirst } from './pick-first.ts';
+import { pickLeader } from './pick-leader.ts';
+import { pickLeaderForecast } from './pick-leader-forecast.ts';
+import { random } from './random.ts';
+import { roundRobin } from './round-robin.ts';
+import { service } from './service.ts';
+import { weightedRoundRobin } from './weighted-round-robin.ts';
+import { writesToLeader } from './writes-to-leader.ts';
 
 /** Policies that choose among the ready members. `outlier-detection` can wrap each of them. */
 const choosing: readonly PickerPolicy[] = [

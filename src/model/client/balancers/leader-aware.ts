@@ -1,8 +1,8 @@
-import { type LeaderHint, LeaderTracker } from '../leader-tracker.js';
-import { balancer, type PickableSubconnection } from '../policy.js';
-import { StatusTracker } from '../status-tracker.js';
-import { picksByName } from './pick-results.js';
-import { rotation } from './round-robin.js';
+import { type LeaderHint, LeaderTracker } from '../leader-tracker.ts';
+import { balancer, type PickableSubconnection } from '../policy.ts';
+import { StatusTracker } from '../status-tracker.ts';
+import { picksByName } from './pick-results.ts';
+import { rotation } from './round-robin.ts';
 
 /**
  * The balancer proposed to etcd's maintainers: mutations go to the leader, reads and watches still go to all members in turn.

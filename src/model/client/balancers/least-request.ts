@@ -1,4 +1,4 @@
-import type { PickerPolicy } from '../policy.js';
+import type { PickerPolicy } from '../policy.ts';
 
 /**
  * Draws two ready subconnections and picks the one with fewer calls in flight. If both have equally many, it picks the first.

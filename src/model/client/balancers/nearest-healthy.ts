@@ -1,5 +1,5 @@
-import { routingByFitness } from '../fitness/routing.js';
-import { balancer } from '../policy.js';
+import { routingByFitness } from '../fitness/routing.ts';
+import { balancer } from '../policy.ts';
 
 /**
  * A balancer that sends calls and streams to the member with the lowest RTT, unless that member is *unfit*: it hangs, or

@@ -1,6 +1,6 @@
-import { balancer, type PolicyEnv } from '../policy.js';
-import { QUEUE } from './pick-results.js';
-import { rotation } from './round-robin.js';
+import { balancer, type PolicyEnv } from '../policy.ts';
+import { QUEUE } from './pick-results.ts';
+import { rotation } from './round-robin.ts';
 
 /** The timeout of a probe. A member that exceeds it loses its RTT estimate. */
 const TIMEOUT_US = 2_000_000;

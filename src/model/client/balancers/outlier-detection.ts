@@ -1,4 +1,4 @@
-import { optionValues } from '../../../engine/index.js';
+import { optionValues } from '../../../engine/index.ts';
 import {
   balancer,
   type ChannelControl,
@@ -7,7 +7,7 @@ import {
   type PickerPolicy,
   type PolicyEnv,
   type ReadySubconnections,
-} from '../policy.js';
+} from '../policy.ts';
 
 const OPTIONS = {
   interval: { type: 'duration', above: '0s', default: '10s', help: 'interval between ejection sweeps' },

@@ -1,5 +1,5 @@
-import { exp } from '../../../engine/index.js';
-import { balancer } from '../policy.js';
+import { exp } from '../../../engine/index.ts';
+import { balancer } from '../policy.ts';
 
 /** The cost of a member that has never answered and has a call in flight: more than any real latency, µs. */
 const UNKNOWN_COST_US = 1e12;

@@ -1,5 +1,5 @@
-import { balancer, type ChannelControl, type DialTimer, type PickableSubconnection } from '../policy.js';
-import { pickIfReady } from './pick-results.js';
+import { balancer, type ChannelControl, type DialTimer, type PickableSubconnection } from '../policy.ts';
+import { pickIfReady } from './pick-results.ts';
 
 /**
  * gRPC's default: one connection, to the first endpoint of the list that accepts one, for all calls.

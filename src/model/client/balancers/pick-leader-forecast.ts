@@ -4,10 +4,10 @@
  * client's side.
  */
 
-import type { LeaderView } from '../leader-poll.js';
-import { balancer, type PolicyEnv } from '../policy.js';
-import { picksByName } from './pick-results.js';
-import { rotation } from './round-robin.js';
+import type { LeaderView } from '../leader-poll.ts';
+import { balancer, type PolicyEnv } from '../policy.ts';
+import { picksByName } from './pick-results.ts';
+import { rotation } from './round-robin.ts';
 
 /** The interval of pick leader's polls, and their timeout. */
 const POLL_US = 5_000_000;

@@ -1,7 +1,7 @@
-import { type LeaderView, POLL_INTERVAL, pollLeader } from '../leader-poll.js';
-import { balancer, type PolicyEnv } from '../policy.js';
-import { picksByName } from './pick-results.js';
-import { rotation } from './round-robin.js';
+import { type LeaderView, POLL_INTERVAL, pollLeader } from '../leader-poll.ts';
+import { balancer, type PolicyEnv } from '../policy.ts';
+import { picksByName } from './pick-results.ts';
+import { rotation } from './round-robin.ts';
 
 /** etcdctl's default command timeout. */
 const COMMAND_TIMEOUT_US = 5_000_000;

@@ -1,6 +1,6 @@
 /* Builds the results that a gRPC picker returns: `complete` sends the call on a subconnection, and `queue` makes it wait. */
 
-import type { PickableSubconnection, PickResult } from '../policy.js';
+import type { PickableSubconnection, PickResult } from '../policy.ts';
 
 export const QUEUE: PickResult = Object.freeze({ kind: 'queue' });
 

@@ -1,4 +1,4 @@
-import type { PickerPolicy } from '../policy.js';
+import type { PickerPolicy } from '../policy.ts';
 
 /**
  * A balancer that picks a ready subconnection uniformly at random. `summary`, `phrase` and `explanation` describe it to users.

@@ -1,5 +1,5 @@
-import type { Stream } from '../../../engine/index.js';
-import type { PickableSubconnection, PickerPolicy, PickResult, PolicyEnv } from '../policy.js';
+import type { Stream } from '../../../engine/index.ts';
+import type { PickableSubconnection, PickerPolicy, PickResult, PolicyEnv } from '../policy.ts';
 
 const GO_MAP_BUCKET = 8;
 

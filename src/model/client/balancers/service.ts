@@ -1,6 +1,6 @@
-import { balancer } from '../policy.js';
-import { tryInTurn } from './pick-first.js';
-import { pickIfReady } from './pick-results.js';
+import { balancer } from '../policy.ts';
+import { tryInTurn } from './pick-first.ts';
+import { pickIfReady } from './pick-results.ts';
 
 /**
  * Stands in for one address in front of all members: a Kubernetes Service, a TCP load balancer or `etcd gateway`. These balance

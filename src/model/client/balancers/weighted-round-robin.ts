@@ -1,4 +1,4 @@
-import { balancer, type CallEnd, type PickableSubconnection, type PolicyEnv } from '../policy.js';
+import { balancer, type CallEnd, type PickableSubconnection, type PolicyEnv } from '../policy.ts';
 
 const OPTIONS = {
   blackout: { type: 'duration', default: '10s', help: 'how long a member must respond before its weight counts' },

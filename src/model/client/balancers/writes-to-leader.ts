@@ -1,7 +1,7 @@
-import { POLL_INTERVAL, pollLeader } from '../leader-poll.js';
-import { balancer } from '../policy.js';
-import { picksByName } from './pick-results.js';
-import { rotation } from './round-robin.js';
+import { POLL_INTERVAL, pollLeader } from '../leader-poll.ts';
+import { balancer } from '../policy.ts';
+import { picksByName } from './pick-results.ts';
+import { rotation } from './round-robin.ts';
 
 /**
  * A balancer that sends mutations to the leader that the last status poll found, and everything else round robin.

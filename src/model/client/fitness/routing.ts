@@ -6,10 +6,10 @@
  * channel remembers only its position in the round robin among them.
  */
 
-import { QUEUE } from '../balancers/pick-results.js';
-import type { ChannelMemory, PickerPolicy } from '../policy.js';
-import type { Preference } from './state.js';
-import { FitnessTracker } from './tracker.js';
+import { QUEUE } from '../balancers/pick-results.ts';
+import type { ChannelMemory, PickerPolicy } from '../policy.ts';
+import type { Preference } from './state.ts';
+import { FitnessTracker } from './tracker.ts';
 
 export interface RoutingMemory extends ChannelMemory {
   /** Counts the picks by round robin, from a random start. */

@@ -16,7 +16,7 @@
  * The methods that report an event, and `advance`, return true if a poll is needed ahead of the regular one.
  */
 
-import type { StatusCode } from '../../api/index.js';
+import type { StatusCode } from '../../api/index.ts';
 import {
   CONDITION,
   CONFIRM_AFTER_US,
@@ -24,7 +24,7 @@ import {
   type PolledStatus,
   REST_PERIOD_US,
   STALL_AFTER_US,
-} from './member.js';
+} from './member.ts';
 
 /** How long a call may wait before it triggers a poll, unless the member is far away. */
 const SLOW_CALL_US = 250_000;

@@ -10,9 +10,9 @@
  * The real counterpart is balancer/internal/routing/, which has the same constants.
  */
 
-import { CLIENT_ERRORS, type Outcome } from '../../api/index.js';
-import type { CallEnd, ChannelControl, PickableSubconnection, PolicyEnv } from '../policy.js';
-import { FitnessState, type Preference, QUIET_AFTER_US } from './state.js';
+import { CLIENT_ERRORS, type Outcome } from '../../api/index.ts';
+import type { CallEnd, ChannelControl, PickableSubconnection, PolicyEnv } from '../policy.ts';
+import { FitnessState, type Preference, QUIET_AFTER_US } from './state.ts';
 
 const POLL_INTERVAL_US = 2_000_000;
 const POLL_TIMEOUT_US = 5_000_000;

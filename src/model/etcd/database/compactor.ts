@@ -1,7 +1,7 @@
-import { type Process, sleep, spawn, wait } from '../../../engine/index.js';
-import type { Backend } from '../backend.js';
-import type { ProcessContext } from '../context.js';
-import { ETCD_RELEASES, patchOf } from '../release.js';
+import { type Process, sleep, spawn, wait } from '../../../engine/index.ts';
+import type { Backend } from '../backend.ts';
+import type { ProcessContext } from '../context.ts';
+import { ETCD_RELEASES, patchOf } from '../release.ts';
 
 /** The pause between two batches. Source: storage/mvcc (defaultCompactionSleepInterval). */
 const PAUSE_US = 10_000;

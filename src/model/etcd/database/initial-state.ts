@@ -7,11 +7,11 @@
  * not interleave. The keys of any other group are written into the store one by one.
  */
 
-import type { StateSnapshot } from '../applier.js';
-import { MvccStore } from '../storage/mvcc-store.js';
-import { type KeyGroup, keyAt, PREFILLED } from '../storage/population.js';
-import { DatabaseFile } from './database-file.js';
-import { FIRST_WRITE, groupsOf, type Prefill, prefilledFile } from './prefill.js';
+import type { StateSnapshot } from '../applier.ts';
+import { MvccStore } from '../storage/mvcc-store.ts';
+import { type KeyGroup, keyAt, PREFILLED } from '../storage/population.ts';
+import { DatabaseFile } from './database-file.ts';
+import { FIRST_WRITE, groupsOf, type Prefill, prefilledFile } from './prefill.ts';
 
 /** Existing keys are committed to the file in batches of this size: etcd's limit for one transaction (--max-txn-ops). */
 const KEYS_PER_COMMIT = 128;

@@ -5,10 +5,10 @@
  *   file bytes per version = sizeBytes * (1 - freeRatio) * (1 - share of branch pages) / (keys + history)
  */
 
-import { keyValueBytes, NO_VALUE } from '../../api/index.js';
-import { type KeyGroup, keyLength } from '../storage/population.js';
-import { BRANCH_RATIO, DatabaseFile, ENTRY_OVERHEAD_BYTES } from './database-file.js';
-import { PAGE_BYTES } from './leaf-pages.js';
+import { keyValueBytes, NO_VALUE } from '../../api/index.ts';
+import { type KeyGroup, keyLength } from '../storage/population.ts';
+import { BRANCH_RATIO, DatabaseFile, ENTRY_OVERHEAD_BYTES } from './database-file.ts';
+import { PAGE_BYTES } from './leaf-pages.ts';
 
 /** A database that is there when the cluster starts. */
 export interface Prefill {

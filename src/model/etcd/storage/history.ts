@@ -7,12 +7,12 @@
  * have existed since the start of the simulation and were never written; they are stored in a compact form.
  */
 
-import { violated } from '../../../engine/index.js';
-import type { KeyValue } from '../../api/index.js';
-import { KeyIndex } from './key-index.js';
-import { isTombstone, KeyRecord } from './key-record.js';
-import type { Untouched } from './population.js';
-import { RevisionLog } from './revision-log.js';
+import { violated } from '../../../engine/index.ts';
+import type { KeyValue } from '../../api/index.ts';
+import { KeyIndex } from './key-index.ts';
+import { isTombstone, KeyRecord } from './key-record.ts';
+import type { Untouched } from './population.ts';
+import { RevisionLog } from './revision-log.ts';
 
 /** A store that uses a history. */
 export interface Reader {

@@ -1,7 +1,7 @@
-export { SharedHistory } from './history.js';
-export { keyRange } from './key-range.js';
-export { Lessor } from './lessor.js';
-export { MvccStore, type StoreSnapshot } from './mvcc-store.js';
-export { type Applied, type RangeResult, withHeader } from './results.js';
-export { checkRequest, checkTxn, compareHolds } from './txn.js';
-export { WatchHub } from './watch-hub.js';
+export { SharedHistory } from './history.ts';
+export { keyRange } from './key-range.ts';
+export { Lessor } from './lessor.ts';
+export { MvccStore, type StoreSnapshot } from './mvcc-store.ts';
+export { type Applied, type RangeResult, withHeader } from './results.ts';
+export { checkRequest, checkTxn, compareHolds } from './txn.ts';
+export { WatchHub } from './watch-hub.ts';

@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../../engine/index.js';
-import type { KeyRange } from './key-range.js';
+import { partitionPoint } from '../../../engine/index.ts';
+import type { KeyRange } from './key-range.ts';
 
 export interface KeyInterval {
   readonly range: KeyRange;

@@ -5,10 +5,10 @@
  * the index, and reads get a temporary record.
  */
 
-import { partitionPoint } from '../../../engine/index.js';
-import type { KeyRange } from './key-range.js';
-import { KeyRecord } from './key-record.js';
-import type { Untouched } from './population.js';
+import { partitionPoint } from '../../../engine/index.ts';
+import type { KeyRange } from './key-range.ts';
+import { KeyRecord } from './key-record.ts';
+import type { Untouched } from './population.ts';
 
 /** A block that has more records than this splits in two. Small blocks are cheap to shift, but there are more of them. */
 const BLOCK_MAX = 128;

@@ -1,4 +1,4 @@
-import { ALL_KEYS_END } from '../../api/index.js';
+import { ALL_KEYS_END } from '../../api/index.ts';
 
 /** The keys with `start` <= key < `end`, by UTF-16 code units. Without `end`, there is no upper limit. */
 export interface KeyRange {

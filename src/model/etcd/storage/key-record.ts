@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../../engine/index.js';
-import type { KeyValue } from '../../api/index.js';
+import { partitionPoint } from '../../../engine/index.ts';
+import type { KeyValue } from '../../api/index.ts';
 
 /** A delete leaves a tombstone: version 0, no value, and the revision of the delete. */
 export function isTombstone(kv: KeyValue): boolean {

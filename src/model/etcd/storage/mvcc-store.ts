@@ -5,7 +5,7 @@
  * whose *log* lists them in order (it is not Raft's log). A store *branches off* when it continues with a private copy.
  */
 
-import { invariant } from '../../../engine/index.js';
+import { invariant } from '../../../engine/index.ts';
 import {
   type DeleteRangeRequest,
   type ErrorResponse,
@@ -18,15 +18,15 @@ import {
   type TxnOperation,
   type TxnRequest,
   type WatchEvent,
-} from '../../api/index.js';
-import { History, type HistoryContents, type Reader, SharedHistory } from './history.js';
-import { isSingleKey, type KeyRange, keyRange, rangeContains } from './key-range.js';
-import { isTombstone, type KeyRecord, unlessDeleted } from './key-record.js';
-import type { Lessor } from './lessor.js';
-import { keyAt, type Population, Untouched } from './population.js';
-import type { Applied, DeleteRangeResult, PutResult, RangeResult, TxnOperationResult, TxnResult } from './results.js';
-import { type HashState, RevisionHash } from './revision-hash.js';
-import { compareHolds } from './txn.js';
+} from '../../api/index.ts';
+import { History, type HistoryContents, type Reader, SharedHistory } from './history.ts';
+import { isSingleKey, type KeyRange, keyRange, rangeContains } from './key-range.ts';
+import { isTombstone, type KeyRecord, unlessDeleted } from './key-record.ts';
+import type { Lessor } from './lessor.ts';
+import { keyAt, type Population, Untouched } from './population.ts';
+import type { Applied, DeleteRangeResult, PutResult, RangeResult, TxnOperationResult, TxnResult } from './results.ts';
+import { type HashState, RevisionHash } from './revision-hash.ts';
+import { compareHolds } from './txn.ts';
 
 /** Knows which leases exist. */
 type LeaseLookup = Pick<Lessor, 'has'>;

@@ -6,8 +6,8 @@
  * to 109).
  */
 
-import { partitionPointOf } from '../../../engine/index.js';
-import type { KeyValue, Value } from '../../api/index.js';
+import { partitionPointOf } from '../../../engine/index.ts';
+import type { KeyValue, Value } from '../../api/index.ts';
 
 /** Keys that a database has from the start: `PREFIX000`, `PREFIX001`, ..., all alike and written in this order. */
 export interface KeyGroup {

@@ -7,7 +7,7 @@ import type {
   ResponseHeader,
   TxnResponse,
   WatchEvent,
-} from '../../api/index.js';
+} from '../../api/index.ts';
 
 // The store's responses have no header. The member adds it.
 export type RangeResult = Omit<RangeResponse, 'header'>;

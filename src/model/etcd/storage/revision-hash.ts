@@ -1,4 +1,4 @@
-import type { KeyValue } from '../../api/index.js';
+import type { KeyValue } from '../../api/index.ts';
 
 /** Two halves of 32 bits, computed separately. */
 export interface HashState {

@@ -1,5 +1,5 @@
-import type { KeyValue } from '../../api/index.js';
-import { countUpTo } from './key-record.js';
+import type { KeyValue } from '../../api/index.ts';
+import { countUpTo } from './key-record.ts';
 
 /**
  * Every write since the last compaction, including deletes, in order. Watchers that start in the past get them.

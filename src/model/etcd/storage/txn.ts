@@ -6,8 +6,8 @@ import {
   type Request,
   type TxnOperation,
   type TxnRequest,
-} from '../../api/index.js';
-import { keyRange, rangeContains } from './key-range.js';
+} from '../../api/index.ts';
+import { keyRange, rangeContains } from './key-range.ts';
 
 /** etcd's default of --max-txn-ops. It holds for the comparisons and for each branch. */
 const MAX_TXN_OPERATIONS = 128;

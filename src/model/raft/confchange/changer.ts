@@ -3,11 +3,11 @@
  * `incoming` holds the new voters and `outgoing` the old ones; otherwise `outgoing` is empty.
  */
 
-import { invariant } from '../../../engine/index.js';
-import { type Configuration, isJoint } from '../tracker/configuration.js';
-import type { Inflights } from '../tracker/inflights.js';
-import { Progress } from '../tracker/progress.js';
-import type { ConfChangeSingle, MemberId } from '../types.js';
+import { invariant } from '../../../engine/index.ts';
+import { type Configuration, isJoint } from '../tracker/configuration.ts';
+import type { Inflights } from '../tracker/inflights.ts';
+import { Progress } from '../tracker/progress.ts';
+import type { ConfChangeSingle, MemberId } from '../types.ts';
 
 /** A configuration with the progress of its members. */
 export interface Membership {

@@ -1,5 +1,5 @@
-import { varintBytes } from '../entry-size.js';
-import type { ConfChangeSingle, ConfChangeV2 } from '../types.js';
+import { varintBytes } from '../entry-size.ts';
+import type { ConfChangeSingle, ConfChangeV2 } from '../types.ts';
 
 /** How a change is carried out: at once, through a joint configuration, or by leaving one. */
 export type ConfChangeKind = 'simple' | 'enter-joint' | 'leave-joint';

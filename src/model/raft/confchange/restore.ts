@@ -1,7 +1,7 @@
-import { invariant } from '../../../engine/index.js';
-import { EMPTY_CONFIGURATION, toConfState } from '../tracker/configuration.js';
-import type { ConfChangeSingle, ConfChangeType, ConfState, MemberId } from '../types.js';
-import { ascending, type ChangeContext, enterJoint, type Membership, simple } from './changer.js';
+import { invariant } from '../../../engine/index.ts';
+import { EMPTY_CONFIGURATION, toConfState } from '../tracker/configuration.ts';
+import type { ConfChangeSingle, ConfChangeType, ConfState, MemberId } from '../types.ts';
+import { ascending, type ChangeContext, enterJoint, type Membership, simple } from './changer.ts';
 
 const NOBODY: Membership = { configuration: EMPTY_CONFIGURATION, progress: new Map() };
 

@@ -1,5 +1,5 @@
-import type { MemberId } from '../types.js';
-import { majorityCommitted, majorityVote, type VoteResult } from './majority.js';
+import type { MemberId } from '../types.ts';
+import { majorityCommitted, majorityVote, type VoteResult } from './majority.ts';
 
 /** The two halves of a joint configuration, ascending and without duplicates. `outgoing` is empty outside a transition. */
 export interface JointVoters {

@@ -1,4 +1,4 @@
-import type { MemberId } from '../types.js';
+import type { MemberId } from '../types.ts';
 
 export type VoteResult = 'VotePending' | 'VoteLost' | 'VoteWon';
 

@@ -1,5 +1,5 @@
-import { isVoter, type JointVoters } from '../quorum/joint.js';
-import { type ConfState, hex, type MemberId } from '../types.js';
+import { isVoter, type JointVoters } from '../quorum/joint.ts';
+import { type ConfState, hex, type MemberId } from '../types.ts';
 
 /**
  * The voters and learners: an immutable value that every membership change replaces. etcd: tracker.Config.

@@ -1,4 +1,4 @@
-import { NumberPairs, violated } from '../../../engine/index.js';
+import { NumberPairs, violated } from '../../../engine/index.ts';
 
 /**
  * The MsgApps sent to one peer and not acknowledged yet, limited in count and in bytes.

@@ -1,8 +1,8 @@
-import { jointVote } from '../quorum/joint.js';
-import { majorityIndex, type VoteResult } from '../quorum/majority.js';
-import type { MemberId } from '../types.js';
-import { type Configuration, EMPTY_CONFIGURATION } from './configuration.js';
-import type { Progress } from './progress.js';
+import { jointVote } from '../quorum/joint.ts';
+import { majorityIndex, type VoteResult } from '../quorum/majority.ts';
+import type { MemberId } from '../types.ts';
+import { type Configuration, EMPTY_CONFIGURATION } from './configuration.ts';
+import type { Progress } from './progress.ts';
 
 /** The active configuration, one Progress per member (this one included), and the votes of the current election. */
 export class ProgressTracker {

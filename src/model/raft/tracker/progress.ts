@@ -1,5 +1,5 @@
-import { violated } from '../../../engine/index.js';
-import type { Inflights } from './inflights.js';
+import { violated } from '../../../engine/index.ts';
+import type { Inflights } from './inflights.ts';
 
 export type ProgressState = 'StateProbe' | 'StateReplicate' | 'StateSnapshot';
 

@@ -1,7 +1,7 @@
-import { type Process, type Simulator, sleep } from '../../../engine/index.js';
-import { Signal } from '../signal.js';
-import type { Release } from './release.js';
-import { TIMERS_US } from './timing.js';
+import { type Process, type Simulator, sleep } from '../../../engine/index.ts';
+import { Signal } from '../signal.ts';
+import type { Release } from './release.ts';
+import { TIMERS_US } from './timing.ts';
 
 /** A list request for a namespace's quotas or limits. `endUs` is infinite while it is in flight. */
 interface LookUp {

@@ -6,18 +6,18 @@
  * connections to it hang instead of being refused.
  */
 
-import { type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
-import type { ApiCaller, ApiVerb } from '../events.js';
-import type { RequestKind } from '../open-requests.js';
-import { RateLimitClock } from '../rate-limit.js';
-import type { Signal } from '../signal.js';
-import { ApiCall, type ApiCallResult } from './api-call.js';
-import { type ApiRoute, MAX_RETRIES } from './api-watch.js';
-import type { Apiserver } from './apiserver.js';
-import type { PriorityLevel } from './flow-control.js';
-import type { ProcessCpu } from './process-cpu.js';
-import { Seats } from './seats.js';
-import { API_TIMEOUT_US } from './timing.js';
+import { type Process, type Simulator, sleep, wait } from '../../../engine/index.ts';
+import type { ApiCaller, ApiVerb } from '../events.ts';
+import type { RequestKind } from '../open-requests.ts';
+import { RateLimitClock } from '../rate-limit.ts';
+import type { Signal } from '../signal.ts';
+import { ApiCall, type ApiCallResult } from './api-call.ts';
+import { type ApiRoute, MAX_RETRIES } from './api-watch.ts';
+import type { Apiserver } from './apiserver.ts';
+import type { PriorityLevel } from './flow-control.ts';
+import type { ProcessCpu } from './process-cpu.ts';
+import { Seats } from './seats.ts';
+import { API_TIMEOUT_US } from './timing.ts';
 
 /** Learns of each API call. */
 export interface CallObserver {

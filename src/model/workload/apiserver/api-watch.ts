@@ -1,6 +1,6 @@
-import { exp, type Simulator, type Stream } from '../../../engine/index.js';
-import type { Apiserver } from './apiserver.js';
-import type { ResourceCache } from './resource-cache.js';
+import { exp, type Simulator, type Stream } from '../../../engine/index.ts';
+import type { Apiserver } from './apiserver.ts';
+import type { ResourceCache } from './resource-cache.ts';
 
 /** Learns when an apiserver closes or refuses a client's watch. */
 export type WatchObserver = (what: 'closed' | 'refused') => void;

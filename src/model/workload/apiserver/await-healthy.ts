@@ -1,6 +1,6 @@
-import { type Process, sleep, wait } from '../../../engine/index.js';
-import { onPath } from '../critical-path.js';
-import type { Apiserver } from './apiserver.js';
+import { type Process, sleep, wait } from '../../../engine/index.ts';
+import { onPath } from '../critical-path.ts';
+import type { Apiserver } from './apiserver.ts';
 
 const POLL_US = 1_000_000;
 const LIMIT_US = 10_000_000;

@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../../engine/index.js';
-import type { KeyValue } from '../../api/index.js';
+import { partitionPoint } from '../../../engine/index.ts';
+import type { KeyValue } from '../../api/index.ts';
 
 /**
  * The objects of a watch cache, by key and in insertion order, like a Map.

@@ -18,16 +18,16 @@ import {
   sleep,
   spawn,
   wait,
-} from '../../../engine/index.js';
-import type { KeyValue } from '../../api/index.js';
-import type { RateLimitClock } from '../rate-limit.js';
-import { Signal } from '../signal.js';
-import type { Apiserver } from './apiserver.js';
-import { awaitHealthy, UNHEALTHY_APISERVER } from './await-healthy.js';
-import type { WrittenObject } from './conditional-writes.js';
-import { ERROR_HANDLING, Passes } from './error-handling.js';
-import type { ProcessCpu } from './process-cpu.js';
-import { follow } from './reacting-controller.js';
+} from '../../../engine/index.ts';
+import type { KeyValue } from '../../api/index.ts';
+import type { RateLimitClock } from '../rate-limit.ts';
+import { Signal } from '../signal.ts';
+import type { Apiserver } from './apiserver.ts';
+import { awaitHealthy, UNHEALTHY_APISERVER } from './await-healthy.ts';
+import type { WrittenObject } from './conditional-writes.ts';
+import { ERROR_HANDLING, Passes } from './error-handling.ts';
+import type { ProcessCpu } from './process-cpu.ts';
+import { follow } from './reacting-controller.ts';
 import {
   type ChainSteps,
   type Condition,
@@ -36,9 +36,9 @@ import {
   leaseOf,
   type ProgramSteps,
   type RecordedStep,
-} from './recording.js';
-import { keyOf } from './resource-keys.js';
-import { BURSTS, type CPU, TIMER_RANGES, TIMERS_US } from './timing.js';
+} from './recording.ts';
+import { keyOf } from './resource-keys.ts';
+import { BURSTS, type CPU, TIMER_RANGES, TIMERS_US } from './timing.ts';
 
 /** A resource, then the object's name, if it has one: `services/specs/default/kubernetes`, `ranges/serviceips`. */
 const KEY = /^((?:services|ranges|[\w.-]+\.k8s\.io)\/\w+|[\w.]+)(?:\/(.+))?$/;

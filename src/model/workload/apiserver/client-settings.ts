@@ -1,5 +1,5 @@
-import type { ClientProgram, EtcdClient } from '../../client/index.js';
-import type { Release } from './release.js';
+import type { ClientProgram, EtcdClient } from '../../client/index.ts';
+import type { Release } from './release.ts';
 
 /** Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go (keepaliveTime, keepaliveTimeout). */
 export const ETCD_KEEPALIVE = { keepaliveTimeUs: 30_000_000, keepaliveTimeoutUs: 10_000_000 } as const;

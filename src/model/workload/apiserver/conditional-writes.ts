@@ -1,5 +1,5 @@
-import type { Request } from '../../api/index.js';
-import { keyOf } from './resource-keys.js';
+import type { Request } from '../../api/index.ts';
+import { keyOf } from './resource-keys.ts';
 
 /** An object to write. If `namespace` is given, the namespace's quotas are checked before the object is created. */
 export interface WrittenObject {

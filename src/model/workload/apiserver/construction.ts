@@ -7,13 +7,13 @@
  * `machine.sampler` a function that draws a duration.
  */
 
-import { all, type Process, replaceContext, type Sampler, sleep, spawn } from '../../../engine/index.js';
-import { Signal } from '../signal.js';
-import type { Apiserver } from './apiserver.js';
-import type { ProgramParts } from './chain.js';
-import { RecordedProgram } from './recorded-program.js';
-import { COMPACTOR_CLIENT, resourceOf } from './resource-keys.js';
-import { CACHE_LIST_LIMIT, COUNT_AFTER_LIST_US, TIMER_RANGES, TIMERS_US } from './timing.js';
+import { all, type Process, replaceContext, type Sampler, sleep, spawn } from '../../../engine/index.ts';
+import { Signal } from '../signal.ts';
+import type { Apiserver } from './apiserver.ts';
+import type { ProgramParts } from './chain.ts';
+import { RecordedProgram } from './recorded-program.ts';
+import { COMPACTOR_CLIENT, resourceOf } from './resource-keys.ts';
+import { CACHE_LIST_LIMIT, COUNT_AFTER_LIST_US, TIMER_RANGES, TIMERS_US } from './timing.ts';
 
 const WITHOUT_CACHE = new Set([
   COMPACTOR_CLIENT,

@@ -3,9 +3,9 @@
  * steps, such as the apiserver's post-start hook that creates the RBAC roles. A *pass* is one attempt to run all its steps.
  */
 
-import { type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
-import { onPath } from '../critical-path.js';
-import { API_TIMEOUT_US, TIMERS_US, WRITE_TIMEOUT_US } from './timing.js';
+import { type Process, type Simulator, sleep, wait } from '../../../engine/index.ts';
+import { onPath } from '../critical-path.ts';
+import { API_TIMEOUT_US, TIMERS_US, WRITE_TIMEOUT_US } from './timing.ts';
 
 /** Thrown when a request fails and is not retried, to abort the current step. */
 export class RequestFailed extends Error {}

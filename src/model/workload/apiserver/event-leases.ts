@@ -1,6 +1,6 @@
-import type { Process, Simulator } from '../../../engine/index.js';
-import { Signal } from '../signal.js';
-import { EVENT_TTL_SEC, TIMERS_US } from './timing.js';
+import type { Process, Simulator } from '../../../engine/index.ts';
+import { Signal } from '../signal.ts';
+import { EVENT_TTL_SEC, TIMERS_US } from './timing.ts';
 
 const MAX_EVENTS = 1000;
 

@@ -3,8 +3,8 @@
  * proportion to its shares, and in newer releases lends some of them to busier levels.
  */
 
-import type { ProcessCpu } from './process-cpu.js';
-import { Seats } from './seats.js';
+import type { ProcessCpu } from './process-cpu.ts';
+import { Seats } from './seats.ts';
 
 /** The default priority levels. Source: apiserver/pkg/apis/flowcontrol/bootstrap/default.go. */
 const LEVELS = {

@@ -1,9 +1,9 @@
-import { type Process, type Simulator, sleep } from '../../../engine/index.js';
-import type { Outcome, Request } from '../../api/index.js';
-import { onPath } from '../critical-path.js';
-import type { Release } from './release.js';
-import type { Tally } from './tally.js';
-import { TIMERS_US } from './timing.js';
+import { type Process, type Simulator, sleep } from '../../../engine/index.ts';
+import type { Outcome, Request } from '../../api/index.ts';
+import { onPath } from '../critical-path.ts';
+import type { Release } from './release.ts';
+import type { Tally } from './tally.ts';
+import { TIMERS_US } from './timing.ts';
 
 /** Source: apiserver/pkg/storage/storagebackend/config.go (DefaultHealthcheckTimeout, DefaultReadinessTimeout). */
 const TIMEOUT_US = 2_000_000;

@@ -3,13 +3,13 @@
  * `apiserver.release` holds the behaviour that differs between Kubernetes versions.
  */
 
-import { type OptionValues, type Process, type Stream, sleep } from '../../../engine/index.js';
-import type { ApiCallResult, ApiObject } from './api-call.js';
-import { ApiClient, type CallObserver } from './api-client.js';
-import type { Apiserver } from './apiserver.js';
-import type { ProcessCpu } from './process-cpu.js';
-import type { Lease } from './recording.js';
-import { keyOf } from './resource-keys.js';
+import { type OptionValues, type Process, type Stream, sleep } from '../../../engine/index.ts';
+import type { ApiCallResult, ApiObject } from './api-call.ts';
+import { ApiClient, type CallObserver } from './api-client.ts';
+import type { Apiserver } from './apiserver.ts';
+import type { ProcessCpu } from './process-cpu.ts';
+import type { Lease } from './recording.ts';
+import { keyOf } from './resource-keys.ts';
 
 /** Leader election of the controller manager and the scheduler. Source: client-go and component-base's defaults. */
 export const ELECTION_OPTIONS = {

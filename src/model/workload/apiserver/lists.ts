@@ -1,7 +1,7 @@
-import type { Process, Simulator } from '../../../engine/index.js';
-import { type KeyValue, type Outcome, prefixRangeEnd, type Request } from '../../api/index.js';
-import { prefixOf } from './resource-keys.js';
-import { CACHE_LIST_LIMIT } from './timing.js';
+import type { Process, Simulator } from '../../../engine/index.ts';
+import { type KeyValue, type Outcome, prefixRangeEnd, type Request } from '../../api/index.ts';
+import { prefixOf } from './resource-keys.ts';
+import { CACHE_LIST_LIMIT } from './timing.ts';
 
 /** What to list. */
 export interface Listing {

@@ -5,8 +5,8 @@
  * objects).
  */
 
-import { commandsOf, type ReactingController, type RecordedStart, stepsFor } from './recording.js';
-import type { StoredObject } from './store-objects.js';
+import { commandsOf, type ReactingController, type RecordedStart, stepsFor } from './recording.ts';
+import type { StoredObject } from './store-objects.ts';
 
 /** Ephemeral objects, which expire with the process that wrote them. */
 const EPHEMERAL = /^(?:events|masterleases|peerserverleases)\//;

@@ -7,9 +7,9 @@ import {
   type Simulator,
   sampler,
   wait,
-} from '../../../engine/index.js';
-import type { Release } from './release.js';
-import type { CPU } from './timing.js';
+} from '../../../engine/index.ts';
+import type { Release } from './release.ts';
+import type { CPU } from './timing.ts';
 
 const STREAM_PREFIX = 'workload/kube-apiserver-init';
 

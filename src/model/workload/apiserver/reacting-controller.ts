@@ -1,10 +1,10 @@
-import type { Process } from '../../../engine/index.js';
-import type { Apiserver } from './apiserver.js';
-import type { ProcessCpu } from './process-cpu.js';
-import type { ReactingController } from './recording.js';
-import { keyOf, prefixOf } from './resource-keys.js';
-import type { CPU } from './timing.js';
-import { WorkQueue } from './work-queue.js';
+import type { Process } from '../../../engine/index.ts';
+import type { Apiserver } from './apiserver.ts';
+import type { ProcessCpu } from './process-cpu.ts';
+import type { ReactingController } from './recording.ts';
+import { keyOf, prefixOf } from './resource-keys.ts';
+import type { CPU } from './timing.ts';
+import { WorkQueue } from './work-queue.ts';
 
 /**
  * Starts a Kubernetes controller that rewrites objects of `resource` when the objects of the resource that it `follows` change.

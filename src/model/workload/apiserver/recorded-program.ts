@@ -1,8 +1,8 @@
-import { invariant, type Process } from '../../../engine/index.js';
-import { Signal } from '../signal.js';
-import { Chain, type ChainOwner, type ProgramParts } from './chain.js';
-import { type Reaction, stepsFor } from './recording.js';
-import { WorkQueue } from './work-queue.js';
+import { invariant, type Process } from '../../../engine/index.ts';
+import { Signal } from '../signal.ts';
+import { Chain, type ChainOwner, type ProgramParts } from './chain.ts';
+import { type Reaction, stepsFor } from './recording.ts';
+import { WorkQueue } from './work-queue.ts';
 
 /**
  * Replays what a real apiserver, controller manager or scheduler was recorded doing (see recorded/README.md).

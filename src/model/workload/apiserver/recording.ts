@@ -9,7 +9,7 @@
  *     { "waits": "hookPoll", "thinks": "hook", "steps": ["get namespaces/default", "create configmaps/default/a 300"] }
  */
 
-import type { ERROR_HANDLING } from './error-handling.js';
+import type { ERROR_HANDLING } from './error-handling.ts';
 
 /** A command, such as `get clusterroles/admin`, or steps that belong together. */
 export type RecordedStep = string | Group;

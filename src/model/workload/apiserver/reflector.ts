@@ -1,13 +1,13 @@
-import { type Process, sleep, spawn } from '../../../engine/index.js';
-import { type KeyValue, prefixRangeEnd, type WatchEvent } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
-import type { ProcessCpu } from './process-cpu.js';
-import type { Release } from './release.js';
-import type { ResourceCache } from './resource-cache.js';
-import { prefixOf } from './resource-keys.js';
-import { RetryStorm } from './retry-storm.js';
-import type { Tally } from './tally.js';
-import { CACHE_EVENT_US, TIMERS_US } from './timing.js';
+import { type Process, sleep, spawn } from '../../../engine/index.ts';
+import { type KeyValue, prefixRangeEnd, type WatchEvent } from '../../api/index.ts';
+import type { EtcdClient } from '../../client/index.ts';
+import type { ProcessCpu } from './process-cpu.ts';
+import type { Release } from './release.ts';
+import type { ResourceCache } from './resource-cache.ts';
+import { prefixOf } from './resource-keys.ts';
+import { RetryStorm } from './retry-storm.ts';
+import type { Tally } from './tally.ts';
+import { CACHE_EVENT_US, TIMERS_US } from './timing.ts';
 
 /** What a reflector needs of its `Apiserver`. */
 interface Host {

@@ -4,14 +4,14 @@
  * recording.
  */
 
-import { REPAIR_FAILURE } from './error-handling.js';
+import { REPAIR_FAILURE } from './error-handling.ts';
 import added136 from './recorded/added-1.36.json' with { type: 'json' };
 import added137 from './recorded/added-1.37.json' with { type: 'json' };
 import added138 from './recorded/added-1.38.json' with { type: 'json' };
 import recorded120 from './recorded/kubernetes-1.20.json' with { type: 'json' };
 import recorded134 from './recorded/kubernetes-1.34.json' with { type: 'json' };
-import { type Additions, extendRecording, type RecordedStart } from './recording.js';
-import { CPU, CPU_1_34 } from './timing.js';
+import { type Additions, extendRecording, type RecordedStart } from './recording.ts';
+import { CPU, CPU_1_34 } from './timing.ts';
 
 /**
  * What differs from one release of Kubernetes to another, as far as etcd notices. docs/reference/versions.md has a table.

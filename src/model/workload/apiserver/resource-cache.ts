@@ -3,11 +3,11 @@
  * etcd.
  */
 
-import { currentContext, type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
-import type { KeyValue, WatchEvent } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
-import { Signal } from '../signal.js';
-import { CachedObjects } from './cached-objects.js';
+import { currentContext, type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.ts';
+import type { KeyValue, WatchEvent } from '../../api/index.ts';
+import type { EtcdClient } from '../../client/index.ts';
+import { Signal } from '../signal.ts';
+import { CachedObjects } from './cached-objects.ts';
 
 /** An apiserver's watch cache of one resource: the newest version of each object that a list or a watch has brought. */
 export class ResourceCache {

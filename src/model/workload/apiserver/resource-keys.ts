@@ -4,8 +4,8 @@
  * clusters is simulated in full; the *other etcd* is fast and never fails.
  */
 
-import { memoized } from '../../../engine/index.js';
-import type { Release } from './release.js';
+import { memoized } from '../../../engine/index.ts';
+import type { Release } from './release.ts';
 
 /** An object's key in etcd. @param client the name of an etcd client: its resource, maybe with an API version (`events.v1`) */
 export function keyOf(client: string, name: string): string {

@@ -1,4 +1,4 @@
-import { Fifo, type Process, type Simulator, wait } from '../../../engine/index.js';
+import { Fifo, type Process, type Simulator, wait } from '../../../engine/index.ts';
 
 interface Waiter {
   readonly seats: number;

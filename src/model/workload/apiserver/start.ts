@@ -1,6 +1,6 @@
-import { type Process, spawn } from '../../../engine/index.js';
-import type { Apiserver } from './apiserver.js';
-import { construct, recordedApiserver, type StorageOptions } from './construction.js';
+import { type Process, spawn } from '../../../engine/index.ts';
+import type { Apiserver } from './apiserver.ts';
+import { construct, recordedApiserver, type StorageOptions } from './construction.ts';
 
 interface ApiserverStart extends StorageOptions {
   /** Receives the latencies of the hooks' reads, µs. */

@@ -1,7 +1,7 @@
-import { all, type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
-import { ETCD_ERRORS, type Outcome, type PutRequest } from '../../api/index.js';
-import type { ClientProgram } from '../../client/index.js';
-import { API_TIMEOUT_US, TIMERS_US } from './timing.js';
+import { all, type Process, type Simulator, sleep, wait } from '../../../engine/index.ts';
+import { ETCD_ERRORS, type Outcome, type PutRequest } from '../../api/index.ts';
+import type { ClientProgram } from '../../client/index.ts';
+import { API_TIMEOUT_US, TIMERS_US } from './timing.ts';
 
 export type StoredObject = Pick<PutRequest, 'key' | 'value'>;
 

@@ -1,4 +1,4 @@
-import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
+import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.ts';
 
 /**
  * A controller's queue of keys to synchronise. A key that waits already is not added again, and no two workers synchronise the

@@ -1,9 +1,9 @@
-import { all, type Process, spawn } from '../../../engine/index.js';
-import type { Outcome } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
-import { workload } from '../workload.js';
-import { COMMON_FLAGS, TOTAL } from './flags.js';
-import { BenchmarkTool, TOOL_TRAITS } from './tool.js';
+import { all, type Process, spawn } from '../../../engine/index.ts';
+import type { Outcome } from '../../api/index.ts';
+import type { EtcdClient } from '../../client/index.ts';
+import { workload } from '../workload.ts';
+import { COMMON_FLAGS, TOTAL } from './flags.ts';
+import { BenchmarkTool, TOOL_TRAITS } from './tool.ts';
 
 const TTL_SEC = 100;
 

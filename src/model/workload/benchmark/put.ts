@@ -1,7 +1,7 @@
-import { type Process, sleep, spawn } from '../../../engine/index.js';
-import { type WorkloadEnv, workload } from '../workload.js';
-import { COMMON_FLAGS, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.js';
-import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.js';
+import { type Process, sleep, spawn } from '../../../engine/index.ts';
+import { type WorkloadEnv, workload } from '../workload.ts';
+import { COMMON_FLAGS, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.ts';
+import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.ts';
 
 export const benchmarkPut = workload({
   kind: 'benchmark-put',

@@ -1,6 +1,6 @@
-import { workload } from '../workload.js';
-import { COMMON_FLAGS, CONSISTENCY, RATE, TOTAL } from './flags.js';
-import { BenchmarkTool, TOOL_TRAITS } from './tool.js';
+import { workload } from '../workload.ts';
+import { COMMON_FLAGS, CONSISTENCY, RATE, TOTAL } from './flags.ts';
+import { BenchmarkTool, TOOL_TRAITS } from './tool.ts';
 
 export const benchmarkRange = workload({
   kind: 'benchmark-range',

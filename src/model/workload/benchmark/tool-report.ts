@@ -1,5 +1,5 @@
-import { Stopwatch } from '../stopwatch.js';
-import type { WorkloadEnv } from '../workload.js';
+import { Stopwatch } from '../stopwatch.ts';
+import type { WorkloadEnv } from '../workload.ts';
 
 /** Percentiles that etcd's tools print. */
 const PERCENTILES = [10, 25, 50, 75, 90, 95, 99, 99.9];

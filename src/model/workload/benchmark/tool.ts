@@ -1,12 +1,12 @@
-import { type OptionValues, type Process, type Stream, sleep, spawn, wait } from '../../../engine/index.js';
-import type { Outcome, Request } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
-import { LatencyRecord, type RequestName } from '../latency-record.js';
-import { dialAll, ERROR_PAUSE_US } from '../load.js';
-import { RateLimitClock } from '../rate-limit.js';
-import type { WorkloadEnv } from '../workload.js';
-import type { COMMON_FLAGS } from './flags.js';
-import { ToolReport } from './tool-report.js';
+import { type OptionValues, type Process, type Stream, sleep, spawn, wait } from '../../../engine/index.ts';
+import type { Outcome, Request } from '../../api/index.ts';
+import type { EtcdClient } from '../../client/index.ts';
+import { LatencyRecord, type RequestName } from '../latency-record.ts';
+import { dialAll, ERROR_PAUSE_US } from '../load.ts';
+import { RateLimitClock } from '../rate-limit.ts';
+import type { WorkloadEnv } from '../workload.ts';
+import type { COMMON_FLAGS } from './flags.ts';
+import { ToolReport } from './tool-report.ts';
 
 /** What all benchmark workloads declare about the scenario's client settings. */
 export const TOOL_TRAITS = { ignoresBalancer: true, ignoresRequestTimeout: true, usesOneClientHost: () => true };

@@ -1,7 +1,7 @@
-import { ALL_KEYS_END, type TxnOperation } from '../../api/index.js';
-import { workload } from '../workload.js';
-import { COMMON_FLAGS, CONSISTENCY, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.js';
-import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.js';
+import { ALL_KEYS_END, type TxnOperation } from '../../api/index.ts';
+import { workload } from '../workload.ts';
+import { COMMON_FLAGS, CONSISTENCY, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.ts';
+import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.ts';
 
 export const benchmarkTxnMixed = workload({
   kind: 'benchmark-txn-mixed',

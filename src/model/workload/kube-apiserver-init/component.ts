@@ -5,18 +5,18 @@
  * A `machine` is one OS process of the component, so every restart creates a new one.
  */
 
-import { type Process, sleep, spawn } from '../../../engine/index.js';
-import type { CallObserver } from '../apiserver/api-client.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import { type LeaderElectionConfig, LeaderElector } from '../apiserver/leader-elector.js';
-import { ProcessCpu } from '../apiserver/process-cpu.js';
-import { RecordedProgram } from '../apiserver/recorded-program.js';
-import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.js';
-import { RESTART_US } from '../apiserver/restarts.js';
-import { leaseLostNote } from '../notes.js';
-import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
-import { Signal } from '../signal.js';
-import type { WorkloadEnv } from '../workload.js';
+import { type Process, sleep, spawn } from '../../../engine/index.ts';
+import type { CallObserver } from '../apiserver/api-client.ts';
+import type { Apiserver } from '../apiserver/apiserver.ts';
+import { type LeaderElectionConfig, LeaderElector } from '../apiserver/leader-elector.ts';
+import { ProcessCpu } from '../apiserver/process-cpu.ts';
+import { RecordedProgram } from '../apiserver/recorded-program.ts';
+import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.ts';
+import { RESTART_US } from '../apiserver/restarts.ts';
+import { leaseLostNote } from '../notes.ts';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.ts';
+import { Signal } from '../signal.ts';
+import type { WorkloadEnv } from '../workload.ts';
 
 export type ComponentName = Exclude<ProgramName, 'apiserver'>;
 

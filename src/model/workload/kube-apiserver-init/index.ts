@@ -1,10 +1,10 @@
-import { spawn } from '../../../engine/index.js';
-import { ELECTION_OPTIONS } from '../apiserver/leader-elector.js';
-import { objectsAfterStartup } from '../apiserver/objects-of-a-start.js';
-import { KUBERNETES_RELEASES, KUBERNETES_VERSIONS } from '../apiserver/release.js';
-import { storeObjects } from '../apiserver/store-objects.js';
-import { workload } from '../workload.js';
-import { ControlPlane } from './control-plane.js';
+import { spawn } from '../../../engine/index.ts';
+import { ELECTION_OPTIONS } from '../apiserver/leader-elector.ts';
+import { objectsAfterStartup } from '../apiserver/objects-of-a-start.ts';
+import { KUBERNETES_RELEASES, KUBERNETES_VERSIONS } from '../apiserver/release.ts';
+import { storeObjects } from '../apiserver/store-objects.ts';
+import { workload } from '../workload.ts';
+import { ControlPlane } from './control-plane.ts';
 
 const OPTIONS = {
   // The default is 1.20 because scenarios without a `version` date from when it was the only release.

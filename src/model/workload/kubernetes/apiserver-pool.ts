@@ -1,6 +1,6 @@
-import type { KeyValue } from '../../api/index.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import { hasState, type PodState, stateOf } from './object-state.js';
+import type { KeyValue } from '../../api/index.ts';
+import type { Apiserver } from '../apiserver/apiserver.ts';
+import { hasState, type PodState, stateOf } from './object-state.ts';
 
 /** Pods by the number of their node, and by their key. */
 type PodsByNode = Map<number | undefined, Map<string, KeyValue>>;

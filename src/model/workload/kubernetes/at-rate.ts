@@ -1,6 +1,6 @@
 /* The timer of a user who acts at a fixed rate. Its *phase* is how far it is into its period. */
 
-import type { Simulator } from '../../../engine/index.js';
+import type { Simulator } from '../../../engine/index.ts';
 
 export interface RateTimer {
   readonly periodUs: number;

@@ -8,9 +8,9 @@
  * phases.
  */
 
-import { type OptionValues, type Process, sleep } from '../../../engine/index.js';
-import type { WorkloadEnv } from '../workload.js';
-import type { OPTIONS } from './options.js';
+import { type OptionValues, type Process, sleep } from '../../../engine/index.ts';
+import type { WorkloadEnv } from '../workload.ts';
+import type { OPTIONS } from './options.ts';
 
 type ChurnRates = Pick<OptionValues<typeof OPTIONS>, 'podsPerSec' | 'replicas' | 'jobsPerSec'>;
 

@@ -1,10 +1,10 @@
-import { type Process, spawn } from '../../../engine/index.js';
-import type { ApiClient } from '../apiserver/api-client.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import { Signal } from '../signal.js';
-import type { ApiserverPool } from './apiserver-pool.js';
-import { atRate, type RateTimer } from './at-rate.js';
-import { NAMESPACES, type ObjectToCreate } from './objects-at-start.js';
+import { type Process, spawn } from '../../../engine/index.ts';
+import type { ApiClient } from '../apiserver/api-client.ts';
+import type { Apiserver } from '../apiserver/apiserver.ts';
+import { Signal } from '../signal.ts';
+import type { ApiserverPool } from './apiserver-pool.ts';
+import { atRate, type RateTimer } from './at-rate.ts';
+import { NAMESPACES, type ObjectToCreate } from './objects-at-start.ts';
 
 /** An operator's resource. Like every resource, it has an etcd client of its own. */
 const RESOURCE = 'example.com/widgets';

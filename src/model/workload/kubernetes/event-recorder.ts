@@ -3,9 +3,9 @@
  * similar ones, drops spam, and writes the rest through the API.
  */
 
-import { Fifo, type Process, spawn } from '../../../engine/index.js';
-import type { ApiClient } from '../apiserver/api-client.js';
-import { EVENT_BYTES, type EventReason } from './object-state.js';
+import { Fifo, type Process, spawn } from '../../../engine/index.ts';
+import type { ApiClient } from '../apiserver/api-client.ts';
+import { EVENT_BYTES, type EventReason } from './object-state.ts';
 
 interface RecordedEvent {
   /** Key of the object that the event is about. */

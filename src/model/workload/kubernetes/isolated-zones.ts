@@ -3,7 +3,7 @@
  * the users are outside every zone. A connection across the cut is silent, like one to a machine without power.
  */
 
-import type { ZoneContents } from '../workload.js';
+import type { ZoneContents } from '../workload.ts';
 
 export class IsolatedZones {
   /** One entry per fault, so a zone may be listed twice. */

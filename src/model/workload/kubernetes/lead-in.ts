@@ -4,10 +4,10 @@
  * does that estimate, up to `MAX_US`.
  */
 
-import { type OptionValues, type Process, type Simulator, sleep } from '../../../engine/index.js';
-import { KUBERNETES_RELEASES } from '../apiserver/release.js';
-import type { OPTIONS } from './options.js';
-import { JOB_BATCH_US, KUBELET, longestKubeletWaitUs } from './timing.js';
+import { type OptionValues, type Process, type Simulator, sleep } from '../../../engine/index.ts';
+import { KUBERNETES_RELEASES } from '../apiserver/release.ts';
+import type { OPTIONS } from './options.ts';
+import { JOB_BATCH_US, KUBELET, longestKubeletWaitUs } from './timing.ts';
 
 /** The longest waits so far, from which the length of the lead-in is estimated. */
 export interface Waits {

@@ -6,12 +6,12 @@
  * and none with that option, although 34 then take 5 s.
  */
 
-import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import { Signal } from '../signal.js';
-import type { ApiserverPool } from './apiserver-pool.js';
-import type { IsolatedZones } from './isolated-zones.js';
-import type { ApiserverRecord } from './records/apiserver-record.js';
+import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.ts';
+import type { Apiserver } from '../apiserver/apiserver.ts';
+import { Signal } from '../signal.ts';
+import type { ApiserverPool } from './apiserver-pool.ts';
+import type { IsolatedZones } from './isolated-zones.ts';
+import type { ApiserverRecord } from './records/apiserver-record.ts';
 
 /** Consecutive failed checks that take an apiserver out (`fall`), and passed ones that restore it. Source: HAProxy's defaults. */
 const CHECKS = { fall: 3, rise: 2 } as const;

@@ -4,8 +4,8 @@
  * the initial database, and has no stored state until it is first written.
  */
 
-import type { KeyValue } from '../../api/index.js';
-import type { ApiObject } from '../apiserver/api-call.js';
+import type { KeyValue } from '../../api/index.ts';
+import type { ApiObject } from '../apiserver/api-call.ts';
 
 /** The prefixes of the keys under which etcd stores Deployments and ReplicaSets. */
 export const DEPLOYMENTS = '/registry/deployments/';

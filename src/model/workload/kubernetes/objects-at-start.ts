@@ -3,13 +3,13 @@
  * Deployments. An object has no real content: only a size, and a `state` with the few fields that controllers read.
  */
 
-import { all, type Process, sleep } from '../../../engine/index.js';
-import { ApiCall, type ApiObject, type NewObject } from '../apiserver/api-call.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import { keyOf } from '../apiserver/resource-keys.js';
-import type { StoredObject } from '../apiserver/store-objects.js';
-import { API_TIMEOUT_US } from '../apiserver/timing.js';
-import { leaseName, type NodeStatus, nodeName } from './kubelet/kubelet.js';
+import { all, type Process, sleep } from '../../../engine/index.ts';
+import { ApiCall, type ApiObject, type NewObject } from '../apiserver/api-call.ts';
+import type { Apiserver } from '../apiserver/apiserver.ts';
+import { keyOf } from '../apiserver/resource-keys.ts';
+import type { StoredObject } from '../apiserver/store-objects.ts';
+import { API_TIMEOUT_US } from '../apiserver/timing.ts';
+import { leaseName, type NodeStatus, nodeName } from './kubelet/kubelet.ts';
 import {
   DEPLOYMENTS,
   type DeploymentState,
@@ -20,9 +20,9 @@ import {
   type ReplicaSetState,
   replicaSetName,
   SIZE_BYTES,
-} from './object-state.js';
-import { PODS } from './pods.js';
-import { ENDPOINTS_PER_SLICE } from './timing.js';
+} from './object-state.ts';
+import { PODS } from './pods.ts';
+import { ENDPOINTS_PER_SLICE } from './timing.ts';
 
 /** An object to be written, with its resource. */
 export type ObjectToCreate = NewObject<unknown> & { readonly resource: string };

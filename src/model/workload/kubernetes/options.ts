@@ -1,6 +1,6 @@
-import { DEFAULT_SEATS } from '../apiserver/flow-control.js';
-import { ELECTION_OPTIONS } from '../apiserver/leader-elector.js';
-import { KUBERNETES_VERSIONS } from '../apiserver/release.js';
+import { DEFAULT_SEATS } from '../apiserver/flow-control.ts';
+import { ELECTION_OPTIONS } from '../apiserver/leader-elector.ts';
+import { KUBERNETES_VERSIONS } from '../apiserver/release.ts';
 
 /**
  * The scenario options of the workload `kubernetes`. By default, only the control plane and idle nodes make traffic. `optional`

@@ -1,7 +1,7 @@
-import type { Process } from '../../../engine/index.js';
-import type { ApiCallResult } from '../apiserver/api-call.js';
-import type { ApiClient } from '../apiserver/api-client.js';
-import { type PodState, SIZE_BYTES } from './object-state.js';
+import type { Process } from '../../../engine/index.ts';
+import type { ApiCallResult } from '../apiserver/api-call.ts';
+import type { ApiClient } from '../apiserver/api-client.ts';
+import { type PodState, SIZE_BYTES } from './object-state.ts';
 
 export const PODS = '/registry/pods/';
 

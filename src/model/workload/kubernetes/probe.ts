@@ -4,17 +4,17 @@
  * without a watch event.
  */
 
-import { type OptionValue, type Process, sleep, spawn } from '../../../engine/index.js';
-import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
-import { ApiClient } from '../apiserver/api-client.js';
-import { type ApiRoute, ApiWatch } from '../apiserver/api-watch.js';
-import { LongestGap } from '../longest-gap.js';
-import type { WorkloadEnv } from '../workload.js';
-import type { ApiserverPool } from './apiserver-pool.js';
-import { atRate } from './at-rate.js';
-import type { ObjectToCreate } from './objects-at-start.js';
-import type { OPTIONS } from './options.js';
-import type { Records } from './records/cluster-metrics.js';
+import { type OptionValue, type Process, sleep, spawn } from '../../../engine/index.ts';
+import type { ApiCall, ApiCallResult } from '../apiserver/api-call.ts';
+import { ApiClient } from '../apiserver/api-client.ts';
+import { type ApiRoute, ApiWatch } from '../apiserver/api-watch.ts';
+import { LongestGap } from '../longest-gap.ts';
+import type { WorkloadEnv } from '../workload.ts';
+import type { ApiserverPool } from './apiserver-pool.ts';
+import { atRate } from './at-rate.ts';
+import type { ObjectToCreate } from './objects-at-start.ts';
+import type { OPTIONS } from './options.ts';
+import type { Records } from './records/cluster-metrics.ts';
 
 type ProbeOptions = OptionValue<typeof OPTIONS.probe>;
 

@@ -3,16 +3,16 @@
  * its pod template.
  */
 
-import { type Process, spawn } from '../../../engine/index.js';
-import { counted } from '../../../words/number.js';
-import type { ApiClient } from '../apiserver/api-client.js';
-import { keyOf } from '../apiserver/resource-keys.js';
-import { Stopwatch } from '../stopwatch.js';
-import type { WorkloadEnv } from '../workload.js';
-import type { ApiserverPool } from './apiserver-pool.js';
-import { type DeploymentState, type ReplicaSetState, replicaSetName, SIZE_BYTES, stateOf } from './object-state.js';
-import { standingName } from './objects-at-start.js';
-import type { PodRecord } from './records/pod-record.js';
+import { type Process, spawn } from '../../../engine/index.ts';
+import { counted } from '../../../words/number.ts';
+import type { ApiClient } from '../apiserver/api-client.ts';
+import { keyOf } from '../apiserver/resource-keys.ts';
+import { Stopwatch } from '../stopwatch.ts';
+import type { WorkloadEnv } from '../workload.ts';
+import type { ApiserverPool } from './apiserver-pool.ts';
+import { type DeploymentState, type ReplicaSetState, replicaSetName, SIZE_BYTES, stateOf } from './object-state.ts';
+import { standingName } from './objects-at-start.ts';
+import type { PodRecord } from './records/pod-record.ts';
 
 /** Deployments begin with template 1. */
 const NEW_TEMPLATE = 2;

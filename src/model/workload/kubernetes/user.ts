@@ -3,15 +3,15 @@
  * after their lifetime), and lists of all pods.
  */
 
-import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
-import type { ApiClient } from '../apiserver/api-client.js';
-import { keyOf } from '../apiserver/resource-keys.js';
-import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
-import { atRate, type RateTimer } from './at-rate.js';
-import { type DeploymentState, type JobState, replicaSetName, SIZE_BYTES } from './object-state.js';
-import { NAMESPACES, type ObjectToCreate, type RunningObjects } from './objects-at-start.js';
-import { createPod, deletePod, PODS } from './pods.js';
-import type { PodRecord } from './records/pod-record.js';
+import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.ts';
+import type { ApiClient } from '../apiserver/api-client.ts';
+import { keyOf } from '../apiserver/resource-keys.ts';
+import { CLIENT_LIST_LIMIT } from '../apiserver/timing.ts';
+import { atRate, type RateTimer } from './at-rate.ts';
+import { type DeploymentState, type JobState, replicaSetName, SIZE_BYTES } from './object-state.ts';
+import { NAMESPACES, type ObjectToCreate, type RunningObjects } from './objects-at-start.ts';
+import { createPod, deletePod, PODS } from './pods.ts';
+import type { PodRecord } from './records/pod-record.ts';
 
 interface ChurnOptions {
   readonly podsPerSec: number | undefined;

@@ -3,7 +3,7 @@
  * space.
  */
 
-import type { EventStorage } from '../apiserver/resource-keys.js';
+import type { EventStorage } from '../apiserver/resource-keys.ts';
 
 // Source: 55,000 pods on 5000 nodes (etcd-io/etcd#10711). Kubernetes supports 30 per node in a cluster of that size.
 const PODS_PER_NODE = 11;

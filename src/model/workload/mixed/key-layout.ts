@@ -11,7 +11,7 @@
  * /app/009 have 500 kB, and /app/010 to /app/999 have the default of 256 B.
  */
 
-import type { ExistingKeys, PrefilledKeys } from '../existing-keys.js';
+import type { ExistingKeys, PrefilledKeys } from '../existing-keys.ts';
 
 /** `writes`: the keys need not exist. `expects`: these very keys must exist. `lists`: any keys under the prefix will do, if there are enough. */
 export type KeyUse = 'writes' | 'expects' | 'lists';

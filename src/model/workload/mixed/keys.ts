@@ -3,10 +3,10 @@
  * real content, only a short identifying `text` and a size.
  */
 
-import type { OptionValues } from '../../../engine/index.js';
-import type { Value } from '../../api/index.js';
-import { DEFAULT_VALUE_BYTES } from './key-layout.js';
-import type { StreamEnv } from './operation.js';
+import type { OptionValues } from '../../../engine/index.ts';
+import type { Value } from '../../api/index.ts';
+import { DEFAULT_VALUE_BYTES } from './key-layout.ts';
+import type { StreamEnv } from './operation.ts';
 
 /** Options of the operations that choose one of several keys. */
 export const KEY_OPTIONS = {

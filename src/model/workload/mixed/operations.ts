@@ -7,13 +7,13 @@
  * under the prefix (`lists`).
  */
 
-import { type Process, sleep, spawn } from '../../../engine/index.js';
-import { prefixRangeEnd, type RangeResponse } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
-import { KEY_OPTIONS, newKeyChooser, timestampedValue } from './keys.js';
-import { lease } from './lease.js';
-import { operation, type StreamOperation } from './operation.js';
-import { watch } from './watch.js';
+import { type Process, sleep, spawn } from '../../../engine/index.ts';
+import { prefixRangeEnd, type RangeResponse } from '../../api/index.ts';
+import type { EtcdClient } from '../../client/index.ts';
+import { KEY_OPTIONS, newKeyChooser, timestampedValue } from './keys.ts';
+import { lease } from './lease.ts';
+import { operation, type StreamOperation } from './operation.ts';
+import { watch } from './watch.ts';
 
 const put = operation({
   name: 'put',

@@ -8,10 +8,10 @@
  * `record.c`.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
-import { APISERVER_USER, type RecordedRequest } from './recorded-request.js';
-import { findPolls, findSeries, type Poll } from './repetition.js';
+import { groupBy } from '../../../engine/index.ts';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.ts';
+import { APISERVER_USER, type RecordedRequest } from './recorded-request.ts';
+import { findPolls, findSeries, type Poll } from './repetition.ts';
 
 /** When a recorded request is sent again: `thinkUs` after the last request that it waits for, or later if it is rate-limited. */
 export interface Dependency {

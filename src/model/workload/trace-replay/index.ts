@@ -6,17 +6,17 @@
  * as long as the replay needs. In a recorded line, `c` is the number of the etcd client, and `pfx` marks a prefix range.
  */
 
-import { all, type Process, sleep, spawn, wait } from '../../../engine/index.js';
-import { type Outcome, prefixRangeEnd } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
-import type { RequestKind } from '../open-requests.js';
-import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
-import { Signal } from '../signal.js';
-import { Stopwatch } from '../stopwatch.js';
-import { type WorkloadEnv, workload } from '../workload.js';
-import { type Dependency, latestEndUs, planReplay, type ReplayedPoll, type ReplayPlan } from './dependencies.js';
-import { type RecordedRequest, recordedRequests, requestOf } from './recorded-request.js';
-import { essentialWrites } from './repetition.js';
+import { all, type Process, sleep, spawn, wait } from '../../../engine/index.ts';
+import { type Outcome, prefixRangeEnd } from '../../api/index.ts';
+import type { EtcdClient } from '../../client/index.ts';
+import type { RequestKind } from '../open-requests.ts';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.ts';
+import { Signal } from '../signal.ts';
+import { Stopwatch } from '../stopwatch.ts';
+import { type WorkloadEnv, workload } from '../workload.ts';
+import { type Dependency, latestEndUs, planReplay, type ReplayedPoll, type ReplayPlan } from './dependencies.ts';
+import { type RecordedRequest, recordedRequests, requestOf } from './recorded-request.ts';
+import { essentialWrites } from './repetition.ts';
 
 /**
  * Sends the requests of a recording again, each after the requests that it waited for in the recording, with the same pauses.

@@ -6,8 +6,8 @@
  * revision, puts (P) on success, and reads (R) on failure; D is a delete.
  */
 
-import { type Compare, prefixRangeEnd, type Request, type TxnOperation } from '../../api/index.js';
-import type { TraceRecord } from '../config.js';
+import { type Compare, prefixRangeEnd, type Request, type TxnOperation } from '../../api/index.ts';
+import type { TraceRecord } from '../config.ts';
 
 /** The user of the apiserver's requests to itself. */
 export const APISERVER_USER = 'system:apiserver';

@@ -4,7 +4,7 @@
  * each other. A *spacing* is the time between the starts of two consecutive repetitions.
  */
 
-import type { RecordedRequest } from './recorded-request.js';
+import type { RecordedRequest } from './recorded-request.ts';
 
 /** The same request at every tick of a clock, except while the previous one is in flight. */
 export interface Poll {

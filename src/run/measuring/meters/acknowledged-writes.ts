@@ -1,7 +1,7 @@
-import type { Operation } from '../../../model/client/index.js';
-import type { Member } from '../../../model/etcd/index.js';
-import type { MvccStore } from '../../../model/etcd/storage/index.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { Operation } from '../../../model/client/index.ts';
+import type { Member } from '../../../model/etcd/index.ts';
+import type { MvccStore } from '../../../model/etcd/storage/index.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 interface Acknowledged {
   readonly key: string;

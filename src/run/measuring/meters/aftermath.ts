@@ -4,11 +4,11 @@
  * A status poll is no success, since it needs no quorum.
  */
 
-import type { RoleEvent } from '../../../model/etcd/index.js';
-import type { Stopwatch } from '../../../model/workload/stopwatch.js';
-import { Quorum } from '../availability.js';
-import type { TrackedRequest } from '../request-tracker.js';
-import type { MeasuredRun, Meter, MeterResult } from './meter.js';
+import type { RoleEvent } from '../../../model/etcd/index.ts';
+import type { Stopwatch } from '../../../model/workload/stopwatch.ts';
+import { Quorum } from '../availability.ts';
+import type { TrackedRequest } from '../request-tracker.ts';
+import type { MeasuredRun, Meter, MeterResult } from './meter.ts';
 
 /** When the last fault was injected, and the highest term at that time. */
 interface Injected {

@@ -1,8 +1,8 @@
-import type { Request } from '../../../model/api/index.js';
-import { startsControlPlane } from '../../../scenario/on-request.js';
-import { breakdownOf } from '../../recording/breakdown.js';
-import { Recorder } from '../../recording/recorder.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { Request } from '../../../model/api/index.ts';
+import { startsControlPlane } from '../../../scenario/on-request.ts';
+import { breakdownOf } from '../../recording/breakdown.ts';
+import { Recorder } from '../../recording/recorder.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /**
  * Splits the start-up time of a Kubernetes control plane into disk, replication and so on. It follows the *critical path*: the

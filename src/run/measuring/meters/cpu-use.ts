@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
-import type { Cluster } from '../../cluster.js';
-import { sinceStart } from './meter.js';
+import type { Cluster } from '../../cluster.ts';
+import { sinceStart } from './meter.ts';
 
 /** Reports the CPU time that each member, and all clients together, have used from the start of the measurement to its end. */
 export const cpuUse = sinceStart(busyUs, ({ record }, before, now) => {

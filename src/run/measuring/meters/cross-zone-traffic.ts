@@ -1,5 +1,5 @@
-import { zonesOf } from '../../../scenario/placement.js';
-import { type MeasuredRun, type Meter, sinceStart } from './meter.js';
+import { zonesOf } from '../../../scenario/placement.ts';
+import { type MeasuredRun, type Meter, sinceStart } from './meter.ts';
 
 const bytesSinceStart = sinceStart(
   ({ network }) => ({ clients: network.crossZoneBytes('client'), peers: network.crossZoneBytes('peer') }),

@@ -6,8 +6,8 @@
  * *History* is the outdated versions of keys. Live keys stay, so with regular compactions the size is a sawtooth.
  */
 
-import { exp } from '../../../engine/index.js';
-import type { CompactionSchedule } from '../../../model/etcd/auto-compaction.js';
+import { exp } from '../../../engine/index.ts';
+import type { CompactionSchedule } from '../../../model/etcd/auto-compaction.ts';
 
 /** A database at one moment, and how it grows from there. Sizes are those in the file. */
 export interface DatabaseTrend {

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import { sinceStart } from './meter.js';
+import { sinceStart } from './meter.ts';
 
 /** bbolt lets a file grow by this much at once. Smaller databases are not reported. */
 const SMALL_BYTES = 16 * 2 ** 20;

@@ -5,13 +5,13 @@
  * case if a workload without such keys asks for large values, but most of its reads come before any write.
  */
 
-import { type OptionDeclarations, optionValues } from '../../../engine/index.js';
-import type { Request } from '../../../model/api/index.js';
-import { deleteKeys } from '../../../model/faults/delete-keys.js';
-import { workloads } from '../../../model/workload/index.js';
-import { KEY_PREFIX } from '../../../model/workload/operation-source.js';
-import { builtInWorkload } from '../../../scenario/built-ins.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import { type OptionDeclarations, optionValues } from '../../../engine/index.ts';
+import type { Request } from '../../../model/api/index.ts';
+import { deleteKeys } from '../../../model/faults/delete-keys.ts';
+import { workloads } from '../../../model/workload/index.ts';
+import { KEY_PREFIX } from '../../../model/workload/operation-source.ts';
+import { builtInWorkload } from '../../../scenario/built-ins.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** The default `value-size`. Up to this size, a read takes about as long with its value as without. */
 const SMALL_VALUE_BYTES = 256;

@@ -6,7 +6,7 @@
  * count. This meter also records the metric `wait`, with and without the failed requests.
  */
 
-import type { MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 export function failedRequests(run: MeasuredRun): Meter {
   const { measurements } = run;

@@ -1,7 +1,7 @@
 import { cumsum, sum } from 'd3-array';
-import type { Member } from '../../../model/etcd/index.js';
-import { histogramQuantile } from '../../../model/metrics/histogram-quantile.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { Member } from '../../../model/etcd/index.ts';
+import { histogramQuantile } from '../../../model/metrics/histogram-quantile.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** The histograms that etcd's documentation judges a disk by, and the names of their metrics. */
 const HISTOGRAMS = { fsync_p99: 'walFsync', commit_p99: 'backendCommit' } as const;

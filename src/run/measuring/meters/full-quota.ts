@@ -1,4 +1,4 @@
-import type { MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** When the database first reached its quota, if it did. For the other runs, projections.ts estimates that time. */
 export function fullQuota(run: MeasuredRun): Meter {

@@ -1,4 +1,4 @@
-import type { MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** The extra reads that hedging sends, and how many of them were answered first. */
 export function hedges({ scenario, observations }: MeasuredRun): Meter {

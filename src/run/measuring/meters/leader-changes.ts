@@ -4,9 +4,9 @@
  * depose the very leader whose slowness the scenario was written to test.
  */
 
-import type { RunResult } from '../../result.js';
-import { builtInMetric } from '../metric-key.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { RunResult } from '../../result.ts';
+import { builtInMetric } from '../metric-key.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 export function leaderChanges({ observations, measurements }: MeasuredRun): Meter {
   let isCounting = false;

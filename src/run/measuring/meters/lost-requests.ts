@@ -7,11 +7,11 @@
  */
 
 import { sum } from 'd3-array';
-import type { RequestKind } from '../../../model/workload/index.js';
-import { builtInWorkload } from '../../../scenario/built-ins.js';
-import { WAIT } from '../measurements.js';
-import { isStreamLatency } from '../outcomes.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { RequestKind } from '../../../model/workload/index.ts';
+import { builtInWorkload } from '../../../scenario/built-ins.ts';
+import { WAIT } from '../measurements.ts';
+import { isStreamLatency } from '../outcomes.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 interface Tally {
   readonly kind: RequestKind;

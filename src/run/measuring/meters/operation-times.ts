@@ -1,5 +1,5 @@
-import { builtInFault } from '../../../scenario/built-ins.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import { builtInFault } from '../../../scenario/built-ins.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /**
  * Times the maintenance operations that end by themselves, such as a defragmentation: the last one of each kind on each member. The time

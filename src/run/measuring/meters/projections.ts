@@ -9,16 +9,16 @@
  */
 
 import { greatest, max, min, pairs, range, sum } from 'd3-array';
-import { autoCompactionSchedule, type CompactionSchedule } from '../../../model/etcd/auto-compaction.js';
-import type { DatabaseWrites } from '../../../model/etcd/database/database-file.js';
-import { compact } from '../../../model/faults/compact.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { demandOf } from '../../../scenario/demand.js';
-import { isOpenEnded } from '../load-pattern.js';
-import type { DurationTotal } from '../measurements.js';
-import { declarationOf } from '../metrics.js';
-import { type DatabaseTrend, timeOfSize } from './database-projection.js';
-import type { MeasuredRun, Meter, MeterResult } from './meter.js';
+import { autoCompactionSchedule, type CompactionSchedule } from '../../../model/etcd/auto-compaction.ts';
+import type { DatabaseWrites } from '../../../model/etcd/database/database-file.ts';
+import { compact } from '../../../model/faults/compact.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { demandOf } from '../../../scenario/demand.ts';
+import { isOpenEnded } from '../load-pattern.ts';
+import type { DurationTotal } from '../measurements.ts';
+import { declarationOf } from '../metrics.ts';
+import { type DatabaseTrend, timeOfSize } from './database-projection.ts';
+import type { MeasuredRun, Meter, MeterResult } from './meter.ts';
 
 const DAY_US = 86_400e6;
 /** When there are too many readings, every other one is dropped, and the interval doubles. */

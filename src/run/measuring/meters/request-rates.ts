@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
-import type { Member } from '../../../model/etcd/index.js';
-import { STATUS_POLL } from '../request-tracker.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { Member } from '../../../model/etcd/index.ts';
+import { STATUS_POLL } from '../request-tracker.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 const INTERVAL_US = 1_000_000;
 

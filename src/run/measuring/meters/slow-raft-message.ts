@@ -1,6 +1,6 @@
 import { max } from 'd3-array';
-import { IO_TIMEOUT_US } from '../../../model/etcd/peer-link.js';
-import type { MeasuredRun, Meter } from './meter.js';
+import { IO_TIMEOUT_US } from '../../../model/etcd/peer-link.ts';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** Reports the longest transfer of one Raft message, if it was long enough for real etcd's write timeout to matter. */
 export function slowRaftMessage(run: MeasuredRun): Meter {

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import type { MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** Watch streams that fell behind. The simulated members do not suffer from them, but real ones do. */
 export function slowWatchers(run: MeasuredRun): Meter {

@@ -1,4 +1,4 @@
-import type { MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter } from './meter.ts';
 
 /** How long the run and its warm-up took inside the simulation. */
 export function times(run: MeasuredRun): Meter {

@@ -1,8 +1,8 @@
 import { sum } from 'd3-array';
-import type { Member } from '../../../model/etcd/index.js';
-import type { MemberSummary } from '../../result.js';
-import { STATUS_POLL } from '../request-tracker.js';
-import { sinceStart } from './meter.js';
+import type { Member } from '../../../model/etcd/index.ts';
+import type { MemberSummary } from '../../result.ts';
+import { STATUS_POLL } from '../request-tracker.ts';
+import { sinceStart } from './meter.ts';
 
 type Totals = Omit<MemberSummary, 'name' | 'role'>;
 

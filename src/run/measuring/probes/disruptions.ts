@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
-import { leadershipsOf } from '../leaderships.js';
-import type { Probe } from './probe.js';
+import { leadershipsOf } from '../leaderships.ts';
+import type { Probe } from './probe.ts';
 
 /**
  * Measures what each *disruption* does to the leadership. A disruption begins when a fault is injected or a member's process

@@ -1,5 +1,5 @@
-import { median } from '../../statistics/statistics.js';
-import type { Probe } from './probe.js';
+import { median } from '../../statistics/statistics.ts';
+import type { Probe } from './probe.ts';
 
 const LONG_WAIT_US = 1_000_000;
 

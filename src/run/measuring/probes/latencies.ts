@@ -1,5 +1,5 @@
-import { kindOf } from '../latency-counts.js';
-import type { Probe } from './probe.js';
+import { kindOf } from '../latency-counts.ts';
+import type { Probe } from './probe.ts';
 
 /**
  * How long the callers of reads and writes wait, whatever the workload is: `write` and `read`, in ms.

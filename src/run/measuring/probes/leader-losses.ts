@@ -1,4 +1,4 @@
-import type { Probe } from './probe.js';
+import type { Probe } from './probe.ts';
 
 /**
  * Samples `outage`: the time from each fault until a leader is elected, in ms. Every fault is assumed to hit the leader.

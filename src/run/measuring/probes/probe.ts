@@ -1,6 +1,6 @@
-import type { Observations } from '../../../model/observations.js';
-import type { RunOutput } from '../../run.js';
-import type { RequestTracker } from '../request-tracker.js';
+import type { Observations } from '../../../model/observations.ts';
+import type { RunOutput } from '../../run.ts';
+import type { RequestTracker } from '../request-tracker.ts';
 
 /** Values by name, in the order in which they were observed. Plain data, which is sent between threads. */
 export type ProbeSamples = Readonly<Record<string, readonly number[]>>;

@@ -6,8 +6,8 @@
  * either RETURNED, the result and the node's status, or PANICKED and a message.
  */
 
-import type { MemoryStorage } from '../../../model/raft/memory-storage.js';
-import { RawNode } from '../../../model/raft/raw-node.js';
+import type { MemoryStorage } from '../../../model/raft/memory-storage.ts';
+import { RawNode } from '../../../model/raft/raw-node.ts';
 import type {
   ConfChangeV2,
   ConfState,
@@ -16,9 +16,9 @@ import type {
   RaftConfig,
   Ready,
   StepError,
-} from '../../../model/raft/types.js';
-import { type Codec, string, WordWriter } from './codec.js';
-import { type ArgumentOf, CALLS, type CallName, callName, contentOf, PANICKED, RETURNED, status } from './protocol.js';
+} from '../../../model/raft/types.ts';
+import { type Codec, string, WordWriter } from './codec.ts';
+import { type ArgumentOf, CALLS, type CallName, callName, contentOf, PANICKED, RETURNED, status } from './protocol.ts';
 
 /** Encodes the calls that one run makes to our port of etcd-io/raft, and their results, for comparison with the Go library. */
 export class CallLog {

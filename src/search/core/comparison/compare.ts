@@ -3,11 +3,11 @@
  * etcd-io/raft (the *library*), which runs in a child process. Calls and answers are sequences of 32-bit words (protocol.ts).
  */
 
-import type { Violation } from '../../../checking/index.js';
-import type { Message } from '../../../model/raft/types.js';
-import type { CallLog } from './call-log.js';
-import { MalformedAnswer, string, WordReader } from './codec.js';
-import { CALLS, type CallName, callName, PANICKED, status } from './protocol.js';
+import type { Violation } from '../../../checking/index.ts';
+import type { Message } from '../../../model/raft/types.ts';
+import type { CallLog } from './call-log.ts';
+import { MalformedAnswer, string, WordReader } from './codec.ts';
+import { CALLS, type CallName, callName, PANICKED, status } from './protocol.ts';
 
 /** The property that a difference violates. */
 export const SAME_AS_LIBRARY = 'Same as etcd-io/raft';

@@ -6,10 +6,10 @@
  * node's id and its argument. Its answer is `RETURNED`, the result and the node's `status`.
  */
 
-import type { WalWrite } from '../../../model/etcd/unsynced-writes.js';
-import type { MemoryStorage } from '../../../model/raft/memory-storage.js';
-import type { RawNode } from '../../../model/raft/raw-node.js';
-import { CAMPAIGN_TRANSFER } from '../../../model/raft/rules.js';
+import type { WalWrite } from '../../../model/etcd/unsynced-writes.ts';
+import type { MemoryStorage } from '../../../model/raft/memory-storage.ts';
+import type { RawNode } from '../../../model/raft/raw-node.ts';
+import { CAMPAIGN_TRANSFER } from '../../../model/raft/rules.ts';
 import type {
   ConfChangeSingle,
   ConfChangeV2,
@@ -22,8 +22,8 @@ import type {
   Ready,
   Snapshot,
   SoftState,
-} from '../../../model/raft/types.js';
-import { boolean, type Codec, converted, enumOf, integer, listOf, nothing, optional, string, struct } from './codec.js';
+} from '../../../model/raft/types.ts';
+import { boolean, type Codec, converted, enumOf, integer, listOf, nothing, optional, string, struct } from './codec.ts';
 
 /** The version of the protocol. driver/raft/main.go has the same number. */
 export const PROTOCOL = 2;

@@ -7,13 +7,13 @@
  * a second (B12).
  */
 
-import { Cpu, Program, Simulator } from '../../../engine/index.js';
-import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../host/plug-ins/index.js';
-import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.js';
-import { clientRelease } from '../../../model/client/release.js';
-import { NETEM_OFF, Network } from '../../../model/network/index.js';
-import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
-import { type Health, StandInMembers } from './stand-in-members.js';
+import { Cpu, Program, Simulator } from '../../../engine/index.ts';
+import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../host/plug-ins/index.ts';
+import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.ts';
+import { clientRelease } from '../../../model/client/release.ts';
+import { NETEM_OFF, Network } from '../../../model/network/index.ts';
+import { DEFAULT_VERSION } from '../../../scenario/cluster.ts';
+import { type Health, StandInMembers } from './stand-in-members.ts';
 
 /** A change of a member's state, at a given time. */
 export interface MemberChange {

@@ -1,14 +1,14 @@
 /* Fake etcd members on the simulated network, against which `etcdsim check --balancer` tests a client's balancer. */
 
-import type { Simulator } from '../../../engine/index.js';
+import type { Simulator } from '../../../engine/index.ts';
 import {
   type ClientFrame,
   ETCD_ERRORS,
   type Outcome,
   type ServerFrame,
   serverFrameBytes,
-} from '../../../model/api/index.js';
-import type { ConnectionEnd, Network } from '../../../model/network/index.js';
+} from '../../../model/api/index.ts';
+import type { ConnectionEnd, Network } from '../../../model/network/index.ts';
 
 type ServerEnd = ConnectionEnd<ServerFrame, ClientFrame>;
 

@@ -6,13 +6,13 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { PACKAGE_ROOT } from '../../../cli/package-info.js';
-import { Streams } from '../../../engine/index.js';
-import { MODEL_FORMAT } from '../../../model/forecast/classifier.js';
-import { COUNTERS, STATES } from '../../../model/forecast/features.js';
-import { type Standardisation, standardisation, standardise } from '../../../model/forecast/standardisation.js';
-import type { LabelledWindow } from '../samples.js';
-import { NoTrainer } from './xgboost.js';
+import { PACKAGE_ROOT } from '../../../cli/package-info.ts';
+import { Streams } from '../../../engine/index.ts';
+import { MODEL_FORMAT } from '../../../model/forecast/classifier.ts';
+import { COUNTERS, STATES } from '../../../model/forecast/features.ts';
+import { type Standardisation, standardisation, standardise } from '../../../model/forecast/standardisation.ts';
+import type { LabelledWindow } from '../samples.ts';
+import { NoTrainer } from './xgboost.ts';
 
 /** The hidden layers of the network in the thesis; see docs/studies/thesis.md. */
 const HIDDEN_UNITS = [128, 64, 32] as const;

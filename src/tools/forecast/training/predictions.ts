@@ -5,10 +5,10 @@
  * A *window* is one sample of a data set. Its features are the rates of the leader's counters over a few seconds.
  */
 
-import type { Stream } from '../../../engine/index.js';
-import { COUNTERS, type Features, STATES } from '../../../model/forecast/features.js';
-import type { LabelledWindow } from '../samples.js';
-import { runXgboost } from './xgboost.js';
+import type { Stream } from '../../../engine/index.ts';
+import { COUNTERS, type Features, STATES } from '../../../model/forecast/features.ts';
+import type { LabelledWindow } from '../samples.ts';
+import { runXgboost } from './xgboost.ts';
 
 /** What the library that trained a model predicts itself: one row of probabilities per row of features. */
 export type Predict = (features: readonly Features[]) => number[][];

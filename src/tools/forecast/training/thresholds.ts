@@ -5,9 +5,9 @@
  * less than `delayedBytes`. Any other leader is delayed if its rate of slow applies exceeds `slowApplies`.
  */
 
-import { isDelayed, type LeaderCondition } from '../../../model/forecast/features.js';
-import { CLIENT_BYTES, SLOW_APPLIES, type Thresholds } from '../../../model/forecast/threshold-rule.js';
-import type { LabelledWindow } from '../samples.js';
+import { isDelayed, type LeaderCondition } from '../../../model/forecast/features.ts';
+import { CLIENT_BYTES, SLOW_APPLIES, type Thresholds } from '../../../model/forecast/threshold-rule.ts';
+import type { LabelledWindow } from '../samples.ts';
 
 /** Finds the thresholds with the fewest errors on the samples, each halfway between two neighbouring values. */
 export function fitThresholds(samples: readonly LabelledWindow[]): Thresholds {

@@ -1,8 +1,8 @@
-import { MODEL_FORMAT } from '../../../model/forecast/classifier.js';
-import { COUNTERS } from '../../../model/forecast/features.js';
-import type { MODEL_KINDS } from '../command-train.js';
-import type { LabelledWindow } from '../samples.js';
-import type { Predict } from './predictions.js';
+import { MODEL_FORMAT } from '../../../model/forecast/classifier.ts';
+import { COUNTERS } from '../../../model/forecast/features.ts';
+import type { MODEL_KINDS } from '../command-train.ts';
+import type { LabelledWindow } from '../samples.ts';
+import type { Predict } from './predictions.ts';
 
 type ModelKind = (typeof MODEL_KINDS)[number];
 
@@ -23,18 +23,18 @@ interface Trained {
 export async function train(kind: ModelKind, samples: readonly LabelledWindow[], tensorflow: string): Promise<Trained> {
   switch (kind) {
     case 'xgboost': {
-      const { trainXgboost, XGBOOST_SETTINGS } = await import('./xgboost.js');
-      const { predictWithXgboost } = await import('./predictions.js');
+      const { trainXgboost, XGBOOST_SETTINGS } = await import('./xgboost.ts');
+      const { predictWithXgboost } = await import('./predictions.ts');
       const text = trainXgboost(samples);
       return { text, settings: XGBOOST_SETTINGS, predict: predictWithXgboost(text) };
     }
     case 'ann': {
-      const { NETWORK_SETTINGS, trainNetwork } = await import('./dense-network.js');
+      const { NETWORK_SETTINGS, trainNetwork } = await import('./dense-network.ts');
       const { model, predict } = await trainNetwork(samples, tensorflow);
       return { text: model, settings: NETWORK_SETTINGS, predict };
     }
     case 'threshold-rule': {
-      const { fitThresholds } = await import('./thresholds.js');
+      const { fitThresholds } = await import('./thresholds.ts');
       const thresholds = fitThresholds(samples);
       return { text: `${JSON.stringify({ format: MODEL_FORMAT, thresholds })}\n`, settings: { ...thresholds } };
     }

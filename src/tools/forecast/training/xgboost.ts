@@ -7,8 +7,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { COUNTERS, STATES } from '../../../model/forecast/features.js';
-import type { LabelledWindow } from '../samples.js';
+import { COUNTERS, STATES } from '../../../model/forecast/features.ts';
+import type { LabelledWindow } from '../samples.ts';
 
 /** The program or library that trains a model is not installed, or has failed. */
 export class NoTrainer extends Error {

@@ -4,17 +4,17 @@
  */
 
 import { greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { spanText } from '../../../words/duration.js';
-import { listed } from '../../../words/list.js';
-import { counted, countText } from '../../../words/number.js';
-import type { ImportedSources } from '../imported.js';
-import { possibleVoters } from '../log/cast.js';
-import type { LeaderChange, Logged } from '../log/events.js';
-import { DATED_SEC, type Incident } from '../log/incident.js';
-import { anomalyText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
-import { inputsOfKind } from '../parsed-input.js';
-import type { Diagnosis } from './diagnosis.js';
+import { groupBy } from '../../../engine/index.ts';
+import { spanText } from '../../../words/duration.ts';
+import { listed } from '../../../words/list.ts';
+import { counted, countText } from '../../../words/number.ts';
+import type { ImportedSources } from '../imported.ts';
+import { possibleVoters } from '../log/cast.ts';
+import type { LeaderChange, Logged } from '../log/events.ts';
+import { DATED_SEC, type Incident } from '../log/incident.ts';
+import { anomalyText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.ts';
+import { inputsOfKind } from '../parsed-input.ts';
+import type { Diagnosis } from './diagnosis.ts';
 
 /** A statement, and the lines that show it. */
 export interface EvidenceRow {

@@ -4,12 +4,12 @@
  */
 
 import { sum } from 'd3-array';
-import { millisecondsText } from '../../../words/duration.js';
-import { countedInDigits, percentText } from '../../../words/number.js';
-import type { MeasuredMember } from '../members.js';
-import { type CauseEstimate, FAILED_MS, NOTICED_MS } from './causes/cause.js';
-import { DIRECT_CAUSES, RESIDUAL_CAUSES } from './causes/index.js';
-import { type ClusterIndicators, indicatorsOf, type MemberIndicators, pendingWaitMs, sumOf } from './indicators.js';
+import { millisecondsText } from '../../../words/duration.ts';
+import { countedInDigits, percentText } from '../../../words/number.ts';
+import type { MeasuredMember } from '../members.ts';
+import { type CauseEstimate, FAILED_MS, NOTICED_MS } from './causes/cause.ts';
+import { DIRECT_CAUSES, RESIDUAL_CAUSES } from './causes/index.ts';
+import { type ClusterIndicators, indicatorsOf, type MemberIndicators, pendingWaitMs, sumOf } from './indicators.ts';
 
 interface NamedFinding extends CauseEstimate {
   /** The cause's name. */

@@ -7,11 +7,11 @@
  * name. A failure at an address that members share, such as a load balancer's, counts against no member.
  */
 
-import { hostOf, isLoopback, withoutPort } from '../address-book.js';
-import type { ImportedSources } from '../imported.js';
-import type { Actor } from '../log/cast.js';
-import { inputsOfKind } from '../parsed-input.js';
-import { countBasis } from '../roster.js';
+import { hostOf, isLoopback, withoutPort } from '../address-book.ts';
+import type { ImportedSources } from '../imported.ts';
+import type { Actor } from '../log/cast.ts';
+import { inputsOfKind } from '../parsed-input.ts';
+import { countBasis } from '../roster.ts';
 
 /** The result of one command at one endpoint. */
 interface Check {

@@ -1,4 +1,4 @@
-import type { LogAnomaly } from '../log/anomalies.js';
+import type { LogAnomaly } from '../log/anomalies.ts';
 
 /** A problem that `import --explain` has found in a real cluster. */
 export interface Finding {

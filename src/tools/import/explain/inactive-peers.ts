@@ -3,8 +3,8 @@
  * that the peer "became inactive". That is too little to call the peer down, but enough to doubt the quorum (state.ts).
  */
 
-import type { ImportedSources } from '../imported.js';
-import { firstIn, type Logged } from '../log/events.js';
+import type { ImportedSources } from '../imported.ts';
+import { firstIn, type Logged } from '../log/events.ts';
 
 /** Members probe their peers every 5 s. If an older loss had lasted, later lines would show it. */
 const RECENT_SEC = 10;

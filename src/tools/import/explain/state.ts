@@ -6,14 +6,14 @@
  * overrides the logs.
  */
 
-import type { ImportedSources } from '../imported.js';
-import type { LogAnomaly } from '../log/anomalies.js';
-import { type Actor, namesWithRole } from '../log/cast.js';
-import { firstIn, type Logged, type Search } from '../log/events.js';
-import { inputsOfKind, isInMemberList, type MemberStatus } from '../parsed-input.js';
-import { countBasis } from '../roster.js';
-import { failedChecks, nameAt } from './failed-checks.js';
-import { inactivePeers } from './inactive-peers.js';
+import type { ImportedSources } from '../imported.ts';
+import type { LogAnomaly } from '../log/anomalies.ts';
+import { type Actor, namesWithRole } from '../log/cast.ts';
+import { firstIn, type Logged, type Search } from '../log/events.ts';
+import { inputsOfKind, isInMemberList, type MemberStatus } from '../parsed-input.ts';
+import { countBasis } from '../roster.ts';
+import { failedChecks, nameAt } from './failed-checks.ts';
+import { inactivePeers } from './inactive-peers.ts';
 
 /** Why a member does not count towards the quorum. */
 export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy' | 'not started';

@@ -4,16 +4,16 @@
  */
 
 import { extent, greatest, max, median } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { listed } from '../../../words/list.js';
-import { countText, percentText, roughSize } from '../../../words/number.js';
-import { disputedLearners } from '../disagreements.js';
-import type { ImportedSources } from '../imported.js';
-import { ADD_SCRAPES_ADVICE, helpFor, secondsText } from '../log/words.js';
-import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
-import { failedChecks, nameAt } from './failed-checks.js';
-import type { Finding } from './finding.js';
-import { type DiagnosedCluster, statusesOf } from './state.js';
+import { groupBy } from '../../../engine/index.ts';
+import { listed } from '../../../words/list.ts';
+import { countText, percentText, roughSize } from '../../../words/number.ts';
+import { disputedLearners } from '../disagreements.ts';
+import type { ImportedSources } from '../imported.ts';
+import { ADD_SCRAPES_ADVICE, helpFor, secondsText } from '../log/words.ts';
+import { inputsOfKind, type MemberStatus } from '../parsed-input.ts';
+import { failedChecks, nameAt } from './failed-checks.ts';
+import type { Finding } from './finding.ts';
+import { type DiagnosedCluster, statusesOf } from './state.ts';
 
 /** Share of the quota from which the database size gets a warning. */
 const NEARLY_FULL = 0.8;

@@ -1,11 +1,11 @@
 /* The "What to do now" list in the diagnosis of a real cluster: advice, some of it with an etcdctl script to run. */
 
-import { hashScript, moveLeaderScript, noSpaceScript, statusScript } from '../../../explain/etcdctl-scripts.js';
-import { eitherOf, listed } from '../../../words/list.js';
-import type { ImportedSources } from '../imported.js';
-import { type Actor, possibleVoters } from '../log/cast.js';
-import { DOCS } from '../log/words.js';
-import type { Diagnosis } from './diagnosis.js';
+import { hashScript, moveLeaderScript, noSpaceScript, statusScript } from '../../../explain/etcdctl-scripts.ts';
+import { eitherOf, listed } from '../../../words/list.ts';
+import type { ImportedSources } from '../imported.ts';
+import { type Actor, possibleVoters } from '../log/cast.ts';
+import { DOCS } from '../log/words.ts';
+import type { Diagnosis } from './diagnosis.ts';
 
 /** Something to do, or to avoid. No command deletes a key or a file, or changes the membership. */
 export interface RemedyStep {

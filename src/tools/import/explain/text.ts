@@ -1,10 +1,10 @@
-import { millisecondsText } from '../../../words/duration.js';
-import { whatWasRead } from '../imported.js';
-import type { MeasuredMember } from '../members.js';
-import { leaderChangeCount } from './causes/elections.js';
-import type { Diagnosis } from './diagnosis.js';
-import type { MetricsDiagnosis } from './explain.js';
-import type { ClusterIndicators } from './indicators.js';
+import { millisecondsText } from '../../../words/duration.ts';
+import { whatWasRead } from '../imported.ts';
+import type { MeasuredMember } from '../members.ts';
+import { leaderChangeCount } from './causes/elections.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import type { MetricsDiagnosis } from './explain.ts';
+import type { ClusterIndicators } from './indicators.ts';
 
 /** How many causes are named besides the most likely one. */
 const MAX_FURTHER_CAUSES = 3;

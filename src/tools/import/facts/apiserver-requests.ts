@@ -8,13 +8,13 @@
  */
 
 import { sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { type Annotated, assumed, derived } from '../annotated.js';
-import { uptimeSec } from '../elapsed.js';
-import type { ApiserverScrape } from '../parsed-input.js';
-import type { Samples } from '../samples.js';
-import { MIN_PER_SEC, rateSetting } from './rates.js';
-import type { WrittenStream } from './requests.js';
+import { groupBy } from '../../../engine/index.ts';
+import { type Annotated, assumed, derived } from '../annotated.ts';
+import { uptimeSec } from '../elapsed.ts';
+import type { ApiserverScrape } from '../parsed-input.ts';
+import type { Samples } from '../samples.ts';
+import { MIN_PER_SEC, rateSetting } from './rates.ts';
+import type { WrittenStream } from './requests.ts';
 
 const REQUESTS = 'etcd_request_duration_seconds_count';
 const BYTES = 'apiserver_resource_size_estimate_bytes';

@@ -7,14 +7,14 @@
  */
 
 import { sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { DEFRAGMENTATION_BATCH } from '../../../model/etcd/database/database-file.js';
-import { CPU_COSTS } from '../../../scenario/cluster.js';
-import { durationText } from '../../../words/duration.js';
-import { assumed, derived, plain, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { FSYNC } from './disk.js';
-import type { WrittenStream } from './requests.js';
+import { groupBy } from '../../../engine/index.ts';
+import { DEFRAGMENTATION_BATCH } from '../../../model/etcd/database/database-file.ts';
+import { CPU_COSTS } from '../../../scenario/cluster.ts';
+import { durationText } from '../../../words/duration.ts';
+import { assumed, derived, plain, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { FSYNC } from './disk.ts';
+import type { WrittenStream } from './requests.ts';
 
 export const SIZE = 'etcd_mvcc_db_total_size_in_bytes';
 const IN_USE = 'etcd_mvcc_db_total_size_in_use_in_bytes';

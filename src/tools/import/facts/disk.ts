@@ -7,16 +7,16 @@
 
 import { dirname } from 'node:path';
 import { greatest, sum } from 'd3-array';
-import { type HistogramBucket, meanUs as meanOf } from '../../../engine/index.js';
-import { median } from '../../../run/statistics/statistics.js';
-import { measuredDisk } from '../../../scenario/disks.js';
-import { durationText } from '../../../words/duration.js';
-import { type Annotated, derived, read } from '../annotated.js';
-import { ownIdOf } from '../member-ids.js';
-import { type MeasuredMember, memberWith } from '../members.js';
-import { type DiskHistory, type DiskInterval, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { Samples } from '../samples.js';
-import { memberCalled, membersInFileName } from '../table-names.js';
+import { type HistogramBucket, meanUs as meanOf } from '../../../engine/index.ts';
+import { median } from '../../../run/statistics/statistics.ts';
+import { measuredDisk } from '../../../scenario/disks.ts';
+import { durationText } from '../../../words/duration.ts';
+import { type Annotated, derived, read } from '../annotated.ts';
+import { ownIdOf } from '../member-ids.ts';
+import { type MeasuredMember, memberWith } from '../members.ts';
+import { type DiskHistory, type DiskInterval, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { Samples } from '../samples.ts';
+import { memberCalled, membersInFileName } from '../table-names.ts';
 
 export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 

@@ -5,11 +5,11 @@
  * identity of that table names the distribution.
  */
 
-import type { Distribution } from '../../../scenario/config.js';
-import { type Annotated, derived } from '../annotated.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { type Setup, setupsOf } from '../settings/setups.js';
-import { type Flags, K0S, KOPS, KUBEADM, RANCHER, RKE, TALOS } from '../settings/start.js';
+import type { Distribution } from '../../../scenario/config.ts';
+import { type Annotated, derived } from '../annotated.ts';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { type Setup, setupsOf } from '../settings/setups.ts';
+import { type Flags, K0S, KOPS, KUBEADM, RANCHER, RKE, TALOS } from '../settings/start.ts';
 
 export interface KnownDistribution {
   readonly name: string;

@@ -7,13 +7,13 @@
  * A single address that is no member's is taken for a Service in front of all members, and a Unix socket for leader-proxy.
  */
 
-import { listed } from '../../../words/list.js';
-import { hostOf, isLoopback, withoutPort } from '../address-book.js';
-import { type Annotated, assumed, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { setupsOf } from '../settings/setups.js';
-import { distributionEvidence } from './distribution.js';
+import { listed } from '../../../words/list.ts';
+import { hostOf, isLoopback, withoutPort } from '../address-book.ts';
+import { type Annotated, assumed, derived, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { setupsOf } from '../settings/setups.ts';
+import { distributionEvidence } from './distribution.ts';
 
 /** Where a URL leads: to a member, to the member on the API server's machine, to leader-proxy, or to an address that is no member's. */
 export type Destination = MeasuredMember | 'local member' | 'proxy' | 'unknown';

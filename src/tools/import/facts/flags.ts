@@ -6,16 +6,16 @@
  * `missing` the files that it refers to but that were not imported. A *claim* is the value that a setup gives to one flag.
  */
 
-import { UsageError } from '../../../cli/failure.js';
-import { readDuration } from '../../../engine/options/units.js';
-import { type Annotated, assumed, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { type Claim, type Claims, claimsAbout, memberOf } from '../settings/claims.js';
-import { TIMEOUTS, writtenValue } from '../settings/flags.js';
-import { type Setup, setupsOf } from '../settings/setups.js';
-import { RANCHER } from '../settings/start.js';
-import { observedQuota, QUOTA_FLAG } from './quota.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { readDuration } from '../../../engine/options/units.ts';
+import { type Annotated, assumed, derived, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { type Claim, type Claims, claimsAbout, memberOf } from '../settings/claims.ts';
+import { TIMEOUTS, writtenValue } from '../settings/flags.ts';
+import { type Setup, setupsOf } from '../settings/setups.ts';
+import { RANCHER } from '../settings/start.ts';
+import { observedQuota, QUOTA_FLAG } from './quota.ts';
 
 type RaftFlags = Readonly<Record<string, Annotated>>;
 

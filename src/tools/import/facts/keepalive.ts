@@ -3,13 +3,13 @@
  * send none by default. Without pings, a client keeps using a member that has lost power for about 16 minutes.
  */
 
-import { ETCD_KEEPALIVE } from '../../../model/workload/apiserver/client-settings.js';
-import { type Annotated, derived } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { setupsOf } from '../settings/setups.js';
-import { distributionEvidence } from './distribution.js';
-import { topologyOf } from './topology.js';
+import { ETCD_KEEPALIVE } from '../../../model/workload/apiserver/client-settings.ts';
+import { type Annotated, derived } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { setupsOf } from '../settings/setups.ts';
+import { distributionEvidence } from './distribution.ts';
+import { topologyOf } from './topology.ts';
 
 /** The keepalive settings for the section `client`; empty if nothing shows Kubernetes. */
 export function keepaliveOf(

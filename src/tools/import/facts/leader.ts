@@ -1,5 +1,5 @@
-import { type Annotated, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
+import { type Annotated, derived, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
 
 const IS_LEADER = 'etcd_server_is_leader';
 const RECEIVED = 'etcd_network_peer_received_bytes_total';

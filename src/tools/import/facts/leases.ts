@@ -10,8 +10,8 @@
  */
 
 import { max } from 'd3-array';
-import { ETCD_RELEASES, ETCD_VERSIONS } from '../../../model/etcd/index.js';
-import type { Samples } from '../samples.js';
+import { ETCD_RELEASES, ETCD_VERSIONS } from '../../../model/etcd/index.ts';
+import type { Samples } from '../samples.ts';
 
 export const REVOKED = 'etcd_debugging_lease_revoked_total';
 const COMMIT = 'etcd_disk_backend_commit_duration_seconds';

@@ -5,15 +5,15 @@
  */
 
 import { least } from 'd3-array';
-import { type Annotated, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { memberOf } from '../settings/claims.js';
-import { isOfEtcd } from '../settings/flags.js';
-import type { Limit, Resource } from '../settings/limits.js';
-import { type Setup, setupsOf } from '../settings/setups.js';
-import { RANCHER, startsIn } from '../settings/start.js';
-import { measuredCores, sharedMachineEvidence } from './machine.js';
+import { type Annotated, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { memberOf } from '../settings/claims.ts';
+import { isOfEtcd } from '../settings/flags.ts';
+import type { Limit, Resource } from '../settings/limits.ts';
+import { type Setup, setupsOf } from '../settings/setups.ts';
+import { RANCHER, startsIn } from '../settings/start.ts';
+import { measuredCores, sharedMachineEvidence } from './machine.ts';
 
 /** The values that a scenario accepts. */
 const RANGES = {

@@ -6,15 +6,15 @@
  * `assumed` attach a note to a value, which becomes a comment in the scenario file.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import { durationText } from '../../../words/duration.js';
-import { type Annotated, assumed, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, LOCAL_US, type ParsedInput } from '../parsed-input.js';
-import { initialMembers } from '../settings/initial-cluster.js';
-import { sharedMachineEvidence } from './machine.js';
-import { PROBE } from './probes.js';
-import { PROBE_OVERHEAD_US, type ProbedTrips, probedRoundTrips, probedUs } from './round-trips.js';
+import { groupBy } from '../../../engine/index.ts';
+import { durationText } from '../../../words/duration.ts';
+import { type Annotated, assumed, derived, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { inputsOfKind, LOCAL_US, type ParsedInput } from '../parsed-input.ts';
+import { initialMembers } from '../settings/initial-cluster.ts';
+import { sharedMachineEvidence } from './machine.ts';
+import { PROBE } from './probes.ts';
+import { PROBE_OVERHEAD_US, type ProbedTrips, probedRoundTrips, probedUs } from './round-trips.ts';
 
 /** On one machine, this much of a probe may be a wait for a core. */
 const ONE_MACHINE_US = 3000;

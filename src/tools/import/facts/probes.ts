@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
-import type { HistogramBucket } from '../../../engine/index.js';
-import type { Samples } from '../samples.js';
+import type { HistogramBucket } from '../../../engine/index.ts';
+import type { Samples } from '../samples.ts';
 
 /*
  * What `etcd_network_peer_round_trip_time_seconds` means.

@@ -7,13 +7,13 @@
  */
 
 import { max } from 'd3-array';
-import { readSize } from '../../../engine/options/units.js';
-import { type Annotated, assumed, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { type Claim, claimsOf } from '../settings/claims.js';
-import { sizeSetting, writtenValue } from '../settings/flags.js';
-import type { Setup } from '../settings/setups.js';
-import { contentOf, isFull } from './database.js';
+import { readSize } from '../../../engine/options/units.ts';
+import { type Annotated, assumed, derived, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { type Claim, claimsOf } from '../settings/claims.ts';
+import { sizeSetting, writtenValue } from '../settings/flags.ts';
+import type { Setup } from '../settings/setups.ts';
+import { contentOf, isFull } from './database.ts';
 
 export const QUOTA_FLAG = 'quota-backend-bytes';
 const QUOTA = 'etcd_server_quota_backend_bytes';

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import type { MeasuredMember } from '../members.js';
+import type { MeasuredMember } from '../members.ts';
 
 export interface Rate {
   /** The member that gets these requests; undefined if all get about as many. */

@@ -4,15 +4,15 @@
  */
 
 import { greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import type { EtcdVersion } from '../../../model/etcd/config.js';
-import { ETCD_RELEASES } from '../../../model/etcd/index.js';
-import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
-import { type Annotated, assumed, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { memberOf } from '../settings/claims.js';
-import { type Setup, setupsOf } from '../settings/setups.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { EtcdVersion } from '../../../model/etcd/config.ts';
+import { ETCD_RELEASES } from '../../../model/etcd/index.ts';
+import { DEFAULT_VERSION } from '../../../scenario/cluster.ts';
+import { type Annotated, assumed, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { memberOf } from '../settings/claims.ts';
+import { type Setup, setupsOf } from '../settings/setups.ts';
 
 /** Releases that can be simulated, the oldest first. */
 const SIMULATED = Object.keys(ETCD_RELEASES) as readonly EtcdVersion[];

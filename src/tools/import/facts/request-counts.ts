@@ -5,8 +5,8 @@
  */
 
 import { sum } from 'd3-array';
-import type { MeasuredMember } from '../members.js';
-import { releaseOf } from './release.js';
+import type { MeasuredMember } from '../members.ts';
+import { releaseOf } from './release.ts';
 
 const STARTED = 'grpc_server_started_total';
 const RECEIVED = 'etcd_network_client_grpc_received_bytes_total';

@@ -7,12 +7,12 @@
  */
 
 import { median, sum } from 'd3-array';
-import { type Annotated, assumed, derived } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import type { Samples } from '../samples.js';
-import { endingPerSec, MIN_ENDING_PER_SEC, REVOKED, withLongestPeriod } from './leases.js';
-import { rateSetting, ratesOf } from './rates.js';
-import { requestCounts } from './request-counts.js';
+import { type Annotated, assumed, derived } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import type { Samples } from '../samples.ts';
+import { endingPerSec, MIN_ENDING_PER_SEC, REVOKED, withLongestPeriod } from './leases.ts';
+import { rateSetting, ratesOf } from './rates.ts';
+import { requestCounts } from './request-counts.ts';
 
 const PUT_BYTES = 'etcd_debugging_mvcc_total_put_size_in_bytes';
 const KEYS = 'etcd_debugging_mvcc_keys_total';

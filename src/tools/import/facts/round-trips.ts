@@ -7,12 +7,12 @@
  */
 
 import { sum } from 'd3-array';
-import { ETCD_RELEASES } from '../../../model/etcd/index.js';
-import { median } from '../../../run/statistics/statistics.js';
-import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
-import type { MeasuredMember } from '../members.js';
-import { type ExpectedValue, meanOf, PROBE, type ProbedPeer, probedPeer } from './probes.js';
-import { releaseOf, simulatedRelease } from './release.js';
+import { ETCD_RELEASES } from '../../../model/etcd/index.ts';
+import { median } from '../../../run/statistics/statistics.ts';
+import { DEFAULT_VERSION } from '../../../scenario/cluster.ts';
+import type { MeasuredMember } from '../members.ts';
+import { type ExpectedValue, meanOf, PROBE, type ProbedPeer, probedPeer } from './probes.ts';
+import { releaseOf, simulatedRelease } from './release.ts';
 
 /**
  * What a probe takes besides the network: one request to a process that has to wake up.

@@ -8,13 +8,13 @@
  */
 
 import { isIP } from 'node:net';
-import { isLoopback } from '../address-book.js';
-import { type Annotated, derived, read } from '../annotated.js';
-import type { MeasuredMember } from '../members.js';
-import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { type Setup, setupsOf } from '../settings/setups.js';
-import { distributionEvidence } from './distribution.js';
-import { destinationsOf, machineOf } from './endpoints.js';
+import { isLoopback } from '../address-book.ts';
+import { type Annotated, derived, read } from '../annotated.ts';
+import type { MeasuredMember } from '../members.ts';
+import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { type Setup, setupsOf } from '../settings/setups.ts';
+import { distributionEvidence } from './distribution.ts';
+import { destinationsOf, machineOf } from './endpoints.ts';
 
 /** Whether the API servers run on the members' machines, for the section `cluster`. Empty if no source has it. */
 export function topologyOf(

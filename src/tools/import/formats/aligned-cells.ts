@@ -9,9 +9,9 @@
  *     m2  30      40      has the cells m2, 30, a blank and 40
  */
 
-import type { Row } from '../../../cli/table.js';
-import type { LineText } from './table-rows.js';
-import { isTime } from './times.js';
+import type { Row } from '../../../cli/table.ts';
+import type { LineText } from './table-rows.ts';
+import { isTime } from './times.ts';
 
 interface Field {
   readonly text: string;

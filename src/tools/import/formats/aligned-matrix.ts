@@ -6,10 +6,10 @@
  */
 
 import { greatest, min } from 'd3-array';
-import type { Row } from '../../../cli/table.js';
-import { alignedCells, type HeadedRows, singleSpacedCells } from './aligned-cells.js';
-import { isName, isSame, type LineText, MAX_HEADER_ROWS, TableError } from './table-rows.js';
-import { isMissing, isTime, isZero, timeUs } from './times.js';
+import type { Row } from '../../../cli/table.ts';
+import { alignedCells, type HeadedRows, singleSpacedCells } from './aligned-cells.ts';
+import { isName, isSame, type LineText, MAX_HEADER_ROWS, TableError } from './table-rows.ts';
+import { isMissing, isTime, isZero, timeUs } from './times.ts';
 
 /**
  * The index of the header. Between spaces, a title that mentions a member looks like one, so the row that names most members wins.

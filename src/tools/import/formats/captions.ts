@@ -9,7 +9,7 @@
  */
 
 import { greatest } from 'd3-array';
-import { SHORT_UNIT, type TimeUnit, unitCalled } from './times.js';
+import { SHORT_UNIT, type TimeUnit, unitCalled } from './times.ts';
 
 export interface Caption {
   /**

@@ -1,10 +1,10 @@
-import { fitting, isObject, list, number, object, type Shaped, text } from '../../../engine/shape.js';
-import { readExposition } from '../exposition.js';
-import type { ParsedInput } from '../parsed-input.js';
-import { memberStatusOf, statusShape } from './endpoint-status.js';
-import type { InputFormat } from './format.js';
-import { checkShape, parseWithIds } from './json-text.js';
-import { listedMembers, memberListShape } from './member-list.js';
+import { fitting, isObject, list, number, object, type Shaped, text } from '../../../engine/shape.ts';
+import { readExposition } from '../exposition.ts';
+import type { ParsedInput } from '../parsed-input.ts';
+import { memberStatusOf, statusShape } from './endpoint-status.ts';
+import type { InputFormat } from './format.ts';
+import { checkShape, parseWithIds } from './json-text.ts';
+import { listedMembers, memberListShape } from './member-list.ts';
 
 // A "shape" validates parsed JSON, and returns a list of problems. A key that ends in `?` is optional.
 const linesByMetric = fitting<Readonly<Record<string, readonly string[]>>>(

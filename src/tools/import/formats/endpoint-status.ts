@@ -1,8 +1,8 @@
-import { flag, list, number, object, type Shaped, text } from '../../../engine/shape.js';
-import { withoutCredentials } from '../log/credentials.js';
-import { type ListedMember, type MemberStatus, unnamedMember } from '../parsed-input.js';
-import type { InputFormat } from './format.js';
-import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
+import { flag, list, number, object, type Shaped, text } from '../../../engine/shape.ts';
+import { withoutCredentials } from '../log/credentials.ts';
+import { type ListedMember, type MemberStatus, unnamedMember } from '../parsed-input.ts';
+import type { InputFormat } from './format.ts';
+import { checkShape, hexId, idShape, parseWithIds } from './json-text.ts';
 
 /** Validates the JSON of a Status response. A key that ends in `?` is optional. */
 export const statusShape = object({

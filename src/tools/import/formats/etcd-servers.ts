@@ -3,7 +3,7 @@
  * facts/endpoints.ts and facts/topology.ts say what it means.
  */
 
-import type { ParsedInput } from '../parsed-input.js';
+import type { ParsedInput } from '../parsed-input.ts';
 
 /** What may stand between a flag and its value, and between the items of a list. JSON inside a string has backslashes. */
 const PUNCTUATION = String.raw`(?:\\n|\bvalue:|-\s|[\s=:,"'\\[]){1,200}`;

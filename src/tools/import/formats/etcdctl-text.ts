@@ -3,13 +3,13 @@
  * Each layout (`-w table`, `simple`, `fields`) is first reduced to rows. A row's columns then show which command printed it.
  */
 
-import { withoutCredentials } from '../log/credentials.js';
-import { durationSec } from '../log/lines.js';
-import { isPrompt } from '../log/prefixes.js';
-import { listedAs, type ParsedInput } from '../parsed-input.js';
-import { failedEndpoints } from './endpoint-status.js';
-import type { InputFormat } from './format.js';
-import { hexId } from './json-text.js';
+import { withoutCredentials } from '../log/credentials.ts';
+import { durationSec } from '../log/lines.ts';
+import { isPrompt } from '../log/prefixes.ts';
+import { listedAs, type ParsedInput } from '../parsed-input.ts';
+import { failedEndpoints } from './endpoint-status.ts';
+import type { InputFormat } from './format.ts';
+import { hexId } from './json-text.ts';
 
 /** One record of any layout. Keys are the column or field names in lower case, without spaces: `isleader`, `dbsize`. */
 type Row = Readonly<Partial<Record<string, string>>>;

@@ -1,9 +1,9 @@
 /* Reads the fdatasync latencies from the output of `fio`, and turns their percentiles into a histogram for the disk model. */
 
-import type { HistogramBucket } from '../../../engine/index.js';
-import { isObject } from '../../../engine/shape.js';
-import type { DiskTest, ParsedInput } from '../parsed-input.js';
-import type { InputFormat } from './format.js';
+import type { HistogramBucket } from '../../../engine/index.ts';
+import { isObject } from '../../../engine/shape.ts';
+import type { DiskTest, ParsedInput } from '../parsed-input.ts';
+import type { InputFormat } from './format.ts';
 
 /** Why a test without fdatasync is ignored: it only measures writes into the page cache. */
 const WITHOUT_SYNC = 'fio without the times of fdatasync; run it with --fdatasync=1, version 3.5 or later';

@@ -1,4 +1,4 @@
-import type { ParsedInput } from '../parsed-input.js';
+import type { ParsedInput } from '../parsed-input.ts';
 
 /** Why a text that was meant to be in some format cannot be read. */
 export interface NearMiss {

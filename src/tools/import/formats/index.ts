@@ -1,18 +1,18 @@
-import { diagnosisReport } from './diagnosis-report.js';
-import { endpointStatus } from './endpoint-status.js';
-import { etcdctlText } from './etcdctl-text.js';
-import { fioResult } from './fio.js';
-import type { InputFormat } from './format.js';
-import { etcdLog } from './log.js';
-import { manifest } from './manifest.js';
-import { memberList } from './member-list.js';
-import { mtrReport } from './mtr.js';
-import { pingOutput } from './ping.js';
-import { prometheusAnswer } from './prometheus-answer.js';
-import { roundTripTable } from './round-trips.js';
-import { scrapeFormat } from './scrape.js';
-import { systemdUnit } from './systemd-unit.js';
-import { commandLine, variables } from './variables.js';
+import { diagnosisReport } from './diagnosis-report.ts';
+import { endpointStatus } from './endpoint-status.ts';
+import { etcdctlText } from './etcdctl-text.ts';
+import { fioResult } from './fio.ts';
+import type { InputFormat } from './format.ts';
+import { etcdLog } from './log.ts';
+import { manifest } from './manifest.ts';
+import { memberList } from './member-list.ts';
+import { mtrReport } from './mtr.ts';
+import { pingOutput } from './ping.ts';
+import { prometheusAnswer } from './prometheus-answer.ts';
+import { roundTripTable } from './round-trips.ts';
+import { scrapeFormat } from './scrape.ts';
+import { systemdUnit } from './systemd-unit.ts';
+import { commandLine, variables } from './variables.ts';
 
 /**
  * All formats, in the order in which they are tried. A log may have other formats pasted between its lines, so it comes first.

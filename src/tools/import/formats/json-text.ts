@@ -1,5 +1,5 @@
-import { UsageError } from '../../../cli/failure.js';
-import { fitting, type Shape } from '../../../engine/shape.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { fitting, type Shape } from '../../../engine/shape.ts';
 
 /** Member ids have up to 20 digits, more than a JavaScript number holds exactly. */
 const LONG_NUMBER = /(?<=[:[,]\s*)(\d{16,20})(?=\s*[,\]}])/g;

@@ -7,20 +7,20 @@
  */
 
 import { basename } from 'node:path';
-import { idsOf, settledIn } from '../log/configurations.js';
-import { withoutCredentials } from '../log/credentials.js';
-import { requireHeapRoom } from '../log/heap.js';
-import { type LogLine, logLines } from '../log/lines.js';
-import { clusterOf, meaningOf, wordsOf, writerOf } from '../log/messages.js';
-import { isPrompt, originBelow } from '../log/prefixes.js';
-import { type KeptLine, type Writer, writersOf } from '../log/writers.js';
-import type { ListedMember, LogEvent, MemberLog, ParsedInput } from '../parsed-input.js';
-import { RANCHER } from '../settings/start.js';
-import { endpointStatus } from './endpoint-status.js';
-import { etcdctlText } from './etcdctl-text.js';
-import type { InputFormat } from './format.js';
-import { memberList } from './member-list.js';
-import { scrapeFormat } from './scrape.js';
+import { idsOf, settledIn } from '../log/configurations.ts';
+import { withoutCredentials } from '../log/credentials.ts';
+import { requireHeapRoom } from '../log/heap.ts';
+import { type LogLine, logLines } from '../log/lines.ts';
+import { clusterOf, meaningOf, wordsOf, writerOf } from '../log/messages.ts';
+import { isPrompt, originBelow } from '../log/prefixes.ts';
+import { type KeptLine, type Writer, writersOf } from '../log/writers.ts';
+import type { ListedMember, LogEvent, MemberLog, ParsedInput } from '../parsed-input.ts';
+import { RANCHER } from '../settings/start.ts';
+import { endpointStatus } from './endpoint-status.ts';
+import { etcdctlText } from './etcdctl-text.ts';
+import type { InputFormat } from './format.ts';
+import { memberList } from './member-list.ts';
+import { scrapeFormat } from './scrape.ts';
 
 /** What people paste between the lines of a log. */
 const EMBEDDED_FORMATS = [scrapeFormat, endpointStatus, memberList, etcdctlText];

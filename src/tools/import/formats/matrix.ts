@@ -3,8 +3,8 @@
  * them. The *corner* is the header's first cell, above the names of the rows.
  */
 
-import type { Row } from '../../../cli/table.js';
-import { headerIndex, withCornerAndBlanks } from './aligned-matrix.js';
+import type { Row } from '../../../cli/table.ts';
+import { headerIndex, withCornerAndBlanks } from './aligned-matrix.ts';
 import {
   captionsOf,
   checkDecimalSeparators,
@@ -17,9 +17,9 @@ import {
   TableError,
   TIME_HINT,
   type WrittenTable,
-} from './table-rows.js';
-import type { Pair, TableCells } from './table-values.js';
-import { isMissing, isTime, isZero } from './times.js';
+} from './table-rows.ts';
+import type { Pair, TableCells } from './table-values.ts';
+import { isMissing, isTime, isZero } from './times.ts';
 
 /** @returns undefined if the rows are not a matrix */
 export function readMatrix(rows: readonly Row[], written: WrittenTable): TableCells | undefined {

@@ -1,7 +1,7 @@
-import { flag, list, object, type Shaped, text } from '../../../engine/shape.js';
-import { type ListedMember, listedAs } from '../parsed-input.js';
-import type { InputFormat } from './format.js';
-import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
+import { flag, list, object, type Shaped, text } from '../../../engine/shape.ts';
+import { type ListedMember, listedAs } from '../parsed-input.ts';
+import type { InputFormat } from './format.ts';
+import { checkShape, hexId, idShape, parseWithIds } from './json-text.ts';
 
 /** Validates the JSON of a MemberList response. A key that ends in `?` is optional. */
 export const memberListShape = object({

@@ -1,12 +1,12 @@
 /* Reads reports of `mtr`. The last hop of each report gives the RTT and the packet loss to the target. */
 
-import { UsageError } from '../../../cli/failure.js';
-import { isErrorValue, tablesIn } from '../../../cli/table.js';
-import { groupBy } from '../../../engine/index.js';
-import { isObject } from '../../../engine/shape.js';
-import type { Ping } from '../parsed-input.js';
-import type { InputFormat } from './format.js';
-import { timeUs } from './times.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { isErrorValue, tablesIn } from '../../../cli/table.ts';
+import { groupBy } from '../../../engine/index.ts';
+import { isObject } from '../../../engine/shape.ts';
+import type { Ping } from '../parsed-input.ts';
+import type { InputFormat } from './format.ts';
+import { timeUs } from './times.ts';
 
 /** One line of a report: a router on the way, or the target. */
 interface Hop {

@@ -1,4 +1,4 @@
-import type { InputFormat } from './format.js';
+import type { InputFormat } from './format.ts';
 
 /** Common outputs that `import` cannot use: a pattern that recognises each, and a message that says what to provide instead. */
 const OTHERS: readonly (readonly [RegExp, string])[] = [

@@ -1,9 +1,9 @@
 /* Reads a *pair list*: a table of RTTs in which each row has two members and a time, such as `m1,m2,10ms`. */
 
-import type { Row } from '../../../cli/table.js';
-import { alignedCells, singleSpacedCells } from './aligned-cells.js';
-import type { Caption } from './captions.js';
-import { isRankHeading, rankIn, withOnePercentile } from './percentiles.js';
+import type { Row } from '../../../cli/table.ts';
+import { alignedCells, singleSpacedCells } from './aligned-cells.ts';
+import type { Caption } from './captions.ts';
+import { isRankHeading, rankIn, withOnePercentile } from './percentiles.ts';
 import {
   captionsOf,
   checkDecimalSeparators,
@@ -15,10 +15,10 @@ import {
   PAIR_HINT,
   TableError,
   type WrittenTable,
-} from './table-rows.js';
-import type { Pair, TableCells } from './table-values.js';
-import { timeColumn } from './time-column.js';
-import { isMissing, isTime, namesShortUnit } from './times.js';
+} from './table-rows.ts';
+import type { Pair, TableCells } from './table-values.ts';
+import { timeColumn } from './time-column.ts';
+import { isMissing, isTime, namesShortUnit } from './times.ts';
 
 const hasTwoNames = ({ cells: [from, to] }: Row): boolean => isName(from) && isName(to);
 const isPair = (row: Row): boolean => hasTwoNames(row) && row.cells.slice(2).some(isTime);

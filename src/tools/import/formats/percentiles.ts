@@ -5,10 +5,10 @@
  * or `0.95`, or else a cell such as `p95`.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import type { LineWarning } from './captions.js';
-import type { Pair } from './table-values.js';
-import { headingWords } from './times.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { LineWarning } from './captions.ts';
+import type { Pair } from './table-values.ts';
+import { headingWords } from './times.ts';
 
 /** Whether a column holds ranks. Its numbers are then no times. */
 export const isRankHeading = (heading: string): boolean =>

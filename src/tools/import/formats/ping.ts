@@ -1,8 +1,8 @@
 /* Reads the output of `ping` and `fping`. One text may hold several runs; each gives a target, an RTT and a loss ratio. */
 
-import { median } from '../../../run/statistics/statistics.js';
-import type { Ping } from '../parsed-input.js';
-import type { InputFormat } from './format.js';
+import { median } from '../../../run/statistics/statistics.ts';
+import type { Ping } from '../parsed-input.ts';
+import type { InputFormat } from './format.ts';
 
 /** The first line of a run: `PING m2 (192.0.2.2) 56(84) bytes`, possibly with the sender's address. */
 const UNIX =

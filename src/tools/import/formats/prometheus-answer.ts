@@ -1,9 +1,9 @@
-import { isObject } from '../../../engine/shape.js';
-import { readSeries } from '../exposition.js';
-import type { Gap, ParsedInput } from '../parsed-input.js';
-import { type RecordedSeries, recordedIn } from '../recorded.js';
-import type { InputFormat } from './format.js';
-import { parseWithIds } from './json-text.js';
+import { isObject } from '../../../engine/shape.ts';
+import { readSeries } from '../exposition.ts';
+import type { Gap, ParsedInput } from '../parsed-input.ts';
+import { type RecordedSeries, recordedIn } from '../recorded.ts';
+import type { InputFormat } from './format.ts';
+import { parseWithIds } from './json-text.ts';
 
 /** Source: Prometheus, "HTTP API" and "Federation"; promtool. */
 export const prometheusAnswer: InputFormat = {

@@ -3,11 +3,11 @@
  * This test is used only after such a failure, and never keeps a file from being read.
  */
 
-import { type Row, type Table, tablesIn } from '../../../cli/table.js';
-import { groupBy } from '../../../engine/index.js';
-import type { ParsedInput } from '../parsed-input.js';
-import { hasMemberHeadings, isName } from './table-rows.js';
-import { isMissing, isTime } from './times.js';
+import { type Row, type Table, tablesIn } from '../../../cli/table.ts';
+import { groupBy } from '../../../engine/index.ts';
+import type { ParsedInput } from '../parsed-input.ts';
+import { hasMemberHeadings, isName } from './table-rows.ts';
+import { isMissing, isTime } from './times.ts';
 
 /** Whether a text has no table in it, and fewer than half of its lines look like rows, whatever the separator is. */
 export function looksLikeProse(text: string): boolean {

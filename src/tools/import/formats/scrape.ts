@@ -3,11 +3,11 @@
  * files, or a download that was cut off. A *heading* is a `# HELP` or `# TYPE` line.
  */
 
-import { UsageError } from '../../../cli/failure.js';
-import { readExposition } from '../exposition.js';
-import type { ApiserverScrape, MemberScrape } from '../parsed-input.js';
-import type { Samples } from '../samples.js';
-import type { InputFormat } from './format.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { readExposition } from '../exposition.ts';
+import type { ApiserverScrape, MemberScrape } from '../parsed-input.ts';
+import type { Samples } from '../samples.ts';
+import type { InputFormat } from './format.ts';
 
 export const scrapeFormat: InputFormat = {
   summary: 'a /metrics scrape from a member or a kube-apiserver',

@@ -3,9 +3,9 @@
  * rows, and the rows that hold no values. Such a row is a *caption* (captions.ts).
  */
 
-import { isErrorValue, type Row, type Table } from '../../../cli/table.js';
-import type { Caption } from './captions.js';
-import { isMissing, isTime, namesDeviation, otherUnitIn } from './times.js';
+import { isErrorValue, type Row, type Table } from '../../../cli/table.ts';
+import type { Caption } from './captions.ts';
+import { isMissing, isTime, namesDeviation, otherUnitIn } from './times.ts';
 
 /** A table before its cells were tidied or its columns reordered. */
 export interface WrittenTable extends Table {

@@ -1,10 +1,10 @@
 /* Turns the cells of a table of delays into RTTs, by the unit and the direction that its captions state (captions.ts). */
 
 import { bisectLeft } from 'd3-array';
-import { median } from '../../../run/statistics/statistics.js';
-import { durationText } from '../../../words/duration.js';
-import { countedInDigits } from '../../../words/number.js';
-import type { ParsedInput, RoundTrip, RttTable } from '../parsed-input.js';
+import { median } from '../../../run/statistics/statistics.ts';
+import { durationText } from '../../../words/duration.ts';
+import { countedInDigits } from '../../../words/number.ts';
+import type { ParsedInput, RoundTrip, RttTable } from '../parsed-input.ts';
 import {
   type Caption,
   directionStatedIn,
@@ -12,8 +12,8 @@ import {
   quoted,
   type StatedUnit,
   unitStatedIn,
-} from './captions.js';
-import { timeUs, US_PER_UNIT, unitOfCell } from './times.js';
+} from './captions.ts';
+import { timeUs, US_PER_UNIT, unitOfCell } from './times.ts';
 
 /** One cell of a matrix, or one row of a list of pairs. */
 export interface Pair extends Pick<RoundTrip, 'from' | 'to'> {

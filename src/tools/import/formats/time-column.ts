@@ -7,10 +7,10 @@
  * Example: `rtt_ms` wins over `sent`, and `latency_ms` over `jitter_ms`. With `min` and `max`, the table is refused.
  */
 
-import type { Row } from '../../../cli/table.js';
-import { listed } from '../../../words/list.js';
-import { isRankHeading } from './percentiles.js';
-import { TableError } from './table-rows.js';
+import type { Row } from '../../../cli/table.ts';
+import { listed } from '../../../words/list.ts';
+import { isRankHeading } from './percentiles.ts';
+import { TableError } from './table-rows.ts';
 import {
   headingWords,
   isMissing,
@@ -19,7 +19,7 @@ import {
   namesDeviation,
   otherUnitIn,
   unitOfCell,
-} from './times.js';
+} from './times.ts';
 
 /** The column that is read. */
 export interface TimeColumn {

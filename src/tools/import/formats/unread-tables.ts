@@ -1,8 +1,8 @@
 /* Explains why a text that is evidently meant as a table of RTTs was not read. */
 
-import { type Row, tablesIn } from '../../../cli/table.js';
-import type { NearMiss } from './format.js';
-import { isTime } from './times.js';
+import { type Row, tablesIn } from '../../../cli/table.ts';
+import type { NearMiss } from './format.ts';
+import { isTime } from './times.ts';
 
 /** Such as `a ↔ b`, `a -> b`, `Paris to Rome`, `a/b` or `m1-m2`. */
 const TWO_NAMES = /^[\p{L}\d][^↔→⇄<>]*?(?:[↔→⇄⟷⇔–—/]|<?[-=]+>|<>| - | to )\s*[\p{L}\d]|^[a-z]+-?\d+[-_:][a-z]+-?\d+$/iu;

@@ -1,10 +1,10 @@
 /* Two input formats that give etcd's flags: a file of environment variables, and a command line or script. */
 
 import { parseEnv } from 'node:util';
-import { isOfEtcd } from '../settings/flags.js';
-import { type Limit, limitsIn } from '../settings/limits.js';
-import { flagsIn, flagsInVariables, startsIn } from '../settings/start.js';
-import type { InputFormat } from './format.js';
+import { isOfEtcd } from '../settings/flags.ts';
+import { type Limit, limitsIn } from '../settings/limits.ts';
+import { flagsIn, flagsInVariables, startsIn } from '../settings/start.ts';
+import type { InputFormat } from './format.ts';
 
 const ETCD_ASSIGNMENT = /^\s*(?:export\s+)?(?:ETCD_[A-Z_]+|[A-Z_]*(?:ARGS|OPTS)[A-Z_]*)\s*=/m;
 

@@ -9,8 +9,8 @@
  */
 
 import { bisectRight, greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { anomalyOf, isContradicted, type LogAnomaly, MOMENT_SEC, REDIAL_SEC } from './anomalies.js';
+import { groupBy } from '../../../engine/index.ts';
+import { anomalyOf, isContradicted, type LogAnomaly, MOMENT_SEC, REDIAL_SEC } from './anomalies.ts';
 import {
   type Events,
   firstIn,
@@ -19,7 +19,7 @@ import {
   lastUpTo,
   overlapFinder,
   type Search,
-} from './events.js';
+} from './events.ts';
 
 /** The merged logs, and what is already known from them. */
 export interface Scene {

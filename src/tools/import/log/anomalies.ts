@@ -8,8 +8,8 @@
  */
 
 import { greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { type Events, firstIn, type Logged, overlapFinder } from './events.js';
+import { groupBy } from '../../../engine/index.ts';
+import { type Events, firstIn, type Logged, overlapFinder } from './events.ts';
 
 /** Something that happened to a member, or to the cluster. words.ts says what each kind means. */
 export interface LogAnomaly {

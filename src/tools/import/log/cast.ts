@@ -1,10 +1,10 @@
 /* Chooses the names by which a diagnosis calls the members, and pairs each name with the logs that the member wrote. */
 
-import { withoutPort } from '../address-book.js';
-import type { MeasuredMember } from '../members.js';
-import type { MemberRole, Membership } from '../membership.js';
-import { inputsOfKind, type MemberLog, type ParsedInput } from '../parsed-input.js';
-import { dialedHosts } from '../roster.js';
+import { withoutPort } from '../address-book.ts';
+import type { MeasuredMember } from '../members.ts';
+import type { MemberRole, Membership } from '../membership.ts';
+import { inputsOfKind, type MemberLog, type ParsedInput } from '../parsed-input.ts';
+import { dialedHosts } from '../roster.ts';
 
 /** A member that a diagnosis mentions, or the unidentified writer of a log. */
 export interface Actor {

@@ -7,7 +7,7 @@
  */
 
 import { bisectLeft, greatest, pairs } from 'd3-array';
-import type { LogEvent, MemberLog } from '../parsed-input.js';
+import type { LogEvent, MemberLog } from '../parsed-input.ts';
 
 export interface LoggedConfiguration extends Pick<LogEvent, 'source'> {
   readonly atSec: number;

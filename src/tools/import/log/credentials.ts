@@ -5,7 +5,7 @@
  * JWT is. A value that is a file's path or the beginning of an error stays, since it tells the user what to repair.
  */
 
-import { HIDDEN, withoutSecrets } from '../../../words/address.js';
+import { HIDDEN, withoutSecrets } from '../../../words/address.ts';
 
 /** How the name of a secret ends: `hashedPassword`, `simple_token`, `AWS_SECRET_ACCESS_KEY`. `token-file` is no such name. */
 const NAME = String.raw`(?<name>pass(?:word|wd|phrase)|[_-]pass|\bpass(?==)|\bpwd|token|secret|credentials?|(?:secret|access|api)[_-]?key)`;

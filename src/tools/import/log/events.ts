@@ -5,8 +5,8 @@
  */
 
 import { bisector } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import type { LogEvent } from '../parsed-input.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { LogEvent } from '../parsed-input.ts';
 
 /** A log line with its time and its writer. `other` (the peer or leader) and `former` (the previous leader) are names, not ids. */
 export interface Logged extends LogEvent {

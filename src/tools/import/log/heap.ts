@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
-import { UsageError } from '../../../cli/failure.js';
-import { heapLimitBytes, liveHeapRatio } from '../../../host/memory.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { heapLimitBytes, liveHeapRatio } from '../../../host/memory.ts';
 
 /** The share of the heap limit that can be filled; V8 loses the rest to fragmentation. */
 const USABLE_HEAP_SHARE = 0.85;

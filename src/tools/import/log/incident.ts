@@ -6,13 +6,13 @@
  */
 
 import { bisector, max, min } from 'd3-array';
-import { inputsOfKind, type LogEvent, type ParsedInput } from '../parsed-input.js';
-import { electionsIn, type Scene, silencesIn, withQuietEnd } from './absences.js';
-import { downtimesIn, type LogAnomaly, noticesIn, stallsIn, type Timeouts } from './anomalies.js';
-import type { Cast } from './cast.js';
-import { Events, inOrder, type LeaderChange, type Logged, leadersIn, searchesIn, withoutRoutine } from './events.js';
-import { NO_YEAR } from './lines.js';
-import { withoutPlannedChanges } from './planned-changes.js';
+import { inputsOfKind, type LogEvent, type ParsedInput } from '../parsed-input.ts';
+import { electionsIn, type Scene, silencesIn, withQuietEnd } from './absences.ts';
+import { downtimesIn, type LogAnomaly, noticesIn, stallsIn, type Timeouts } from './anomalies.ts';
+import type { Cast } from './cast.ts';
+import { Events, inOrder, type LeaderChange, type Logged, leadersIn, searchesIn, withoutRoutine } from './events.ts';
+import { NO_YEAR } from './lines.ts';
+import { withoutPlannedChanges } from './planned-changes.ts';
 
 /** What the logs show. Without logs, its lists are empty. */
 export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'> {

@@ -5,8 +5,8 @@
  * be damaged: an entry is *wrapped* if it was broken across several lines, and *cut* if a part of it is missing.
  */
 
-import { isObject } from '../../../engine/shape.js';
-import { prefixOf, SYSLOG } from './prefixes.js';
+import { isObject } from '../../../engine/shape.ts';
+import { prefixOf, SYSLOG } from './prefixes.ts';
 
 /** One entry of a log. */
 export interface LogLine {

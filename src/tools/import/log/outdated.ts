@@ -5,14 +5,14 @@
  */
 
 import { max, min, subset } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import { counted } from '../../../words/number.js';
-import { latestTimeSec } from '../elapsed.js';
-import { idsIn } from '../member-ids.js';
-import { ACTIVE, type Membership, peersWith, removedIdsIn } from '../membership.js';
-import { inputsOfKind, isInMemberList, type ListedMember, type ParsedInput } from '../parsed-input.js';
-import { initialClusters } from '../settings/initial-cluster.js';
-import { configurationsIn, idsOf } from './configurations.js';
+import { groupBy } from '../../../engine/index.ts';
+import { counted } from '../../../words/number.ts';
+import { latestTimeSec } from '../elapsed.ts';
+import { idsIn } from '../member-ids.ts';
+import { ACTIVE, type Membership, peersWith, removedIdsIn } from '../membership.ts';
+import { inputsOfKind, isInMemberList, type ListedMember, type ParsedInput } from '../parsed-input.ts';
+import { initialClusters } from '../settings/initial-cluster.ts';
+import { configurationsIn, idsOf } from './configurations.ts';
 
 /** A process may run this long before etcd, which may be embedded in it, logs its first line. */
 const LAUNCH_SEC = 60;

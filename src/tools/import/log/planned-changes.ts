@@ -6,7 +6,7 @@
  * connections are then expected. So are the failed connections to a new member, until that member has started.
  */
 
-import { Events, firstIn, type Logged, lastUpTo, START_UP_SEC } from './events.js';
+import { Events, firstIn, type Logged, lastUpTo, START_UP_SEC } from './events.ts';
 
 /** A removed member has noticed its removal, and has stopped, within this time. */
 const LEAVING_SEC = 10;

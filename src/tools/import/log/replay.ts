@@ -6,13 +6,13 @@
  * those in the scenario.
  */
 
-import { exactDuration } from '../../../words/duration.js';
-import { type Annotated, derived, read } from '../annotated.js';
-import type { LogAnomaly } from './anomalies.js';
-import type { Cast } from './cast.js';
-import { overlapFinder } from './events.js';
-import type { Incident } from './incident.js';
-import { anomalyText, KINDS, timeText } from './words.js';
+import { exactDuration } from '../../../words/duration.ts';
+import { type Annotated, derived, read } from '../annotated.ts';
+import type { LogAnomaly } from './anomalies.ts';
+import type { Cast } from './cast.ts';
+import { overlapFinder } from './events.ts';
+import type { Incident } from './incident.ts';
+import { anomalyText, KINDS, timeText } from './words.ts';
 
 /** An incident as the faults of a scenario. */
 export interface Replay {

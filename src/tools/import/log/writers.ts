@@ -1,6 +1,6 @@
-import { groupBy } from '../../../engine/index.js';
-import type { LogEvent } from '../parsed-input.js';
-import type { LogLine } from './lines.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { LogEvent } from '../parsed-input.ts';
+import type { LogLine } from './lines.ts';
 
 /** The parts of an etcd log line that are kept after parsing. */
 export interface KeptLine {

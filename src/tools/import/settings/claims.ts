@@ -6,12 +6,12 @@
  * command that were not understood. A *claim* is its value for one flag.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import type { MeasuredMember } from '../members.js';
-import type { SettingsForm } from '../parsed-input.js';
-import { memberCalled } from '../table-names.js';
-import { SIMULATED_FLAGS } from './flags.js';
-import type { Setup } from './setups.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { MeasuredMember } from '../members.ts';
+import type { SettingsForm } from '../parsed-input.ts';
+import { memberCalled } from '../table-names.ts';
+import { SIMULATED_FLAGS } from './flags.ts';
+import type { Setup } from './setups.ts';
 
 /** What a source says about a flag. */
 export interface Claim {

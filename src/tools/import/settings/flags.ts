@@ -4,8 +4,8 @@
  * lacks.
  */
 
-import { readDuration } from '../../../engine/options/units.js';
-import { exactDuration } from '../../../words/duration.js';
+import { readDuration } from '../../../engine/options/units.ts';
+import { exactDuration } from '../../../words/duration.ts';
 
 /** How a scenario writes the value of a flag; undefined for etcd's own default. */
 type Written = string | number | boolean | undefined;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { idsIn } from '../member-ids.js';
-import { inputsOfKind, type ListedMember, type ParsedInput } from '../parsed-input.js';
-import { countBasis } from '../roster.js';
-import { setupsOf } from './setups.js';
+import { idsIn } from '../member-ids.ts';
+import { inputsOfKind, type ListedMember, type ParsedInput } from '../parsed-input.ts';
+import { countBasis } from '../roster.ts';
+import { setupsOf } from './setups.ts';
 
 /**
  * The members that `--initial-cluster` names.

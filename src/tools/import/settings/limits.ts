@@ -5,7 +5,7 @@
  * Each platform has a table of its keys. A key without a reader is a limit that the model lacks, and is only named to the user.
  */
 
-import { isObject } from '../../../engine/shape.js';
+import { isObject } from '../../../engine/shape.ts';
 
 export type Resource = 'cpu' | 'memory';
 

@@ -7,10 +7,10 @@
  */
 
 import { sort } from 'd3-array';
-import type { Settings } from '../parsed-input.js';
-import { levelsOf, type Nodes, nodePathFor } from './nodes.js';
-import { DROP_IN } from './paths.js';
-import { RANCHER, TALOS } from './start.js';
+import type { Settings } from '../parsed-input.ts';
+import { levelsOf, type Nodes, nodePathFor } from './nodes.ts';
+import { DROP_IN } from './paths.ts';
+import { RANCHER, TALOS } from './start.ts';
 
 /** A main file and the files that amend it, in the order in which they apply. */
 type Layers = readonly Settings[];

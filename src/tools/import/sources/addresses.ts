@@ -1,8 +1,8 @@
-import { UsageError } from '../../../cli/failure.js';
-import { hiddenAddress } from '../../../words/address.js';
-import type { ParsedInput } from '../parsed-input.js';
-import { readText } from './files.js';
-import { Address } from './http.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { hiddenAddress } from '../../../words/address.ts';
+import type { ParsedInput } from '../parsed-input.ts';
+import { readText } from './files.ts';
+import { Address } from './http.ts';
 
 export const isAddress = (source: string): boolean => /^https?:\/\//i.test(source);
 

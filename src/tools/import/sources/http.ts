@@ -1,5 +1,5 @@
-import { UsageError } from '../../../cli/failure.js';
-import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.ts';
 
 const TIMEOUT_MS = 30_000;
 

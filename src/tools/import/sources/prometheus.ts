@@ -1,12 +1,12 @@
 /* `import --prometheus`: queries the HTTP API for the metrics of etcd and kube-apiserver, and returns them as scrapes. */
 
-import { UsageError } from '../../../cli/failure.js';
-import { groupBy } from '../../../engine/index.js';
-import { hiddenAddress } from '../../../words/address.js';
-import { seriesIn, warningsIn } from '../formats/prometheus-answer.js';
-import type { DiskHistory, Gap, ParsedInput } from '../parsed-input.js';
-import { instanceOf, intervalsIn, type RecordedSeries, recordedIn, withRecordedScrapes } from '../recorded.js';
-import { Address } from './http.js';
+import { UsageError } from '../../../cli/failure.ts';
+import { groupBy } from '../../../engine/index.ts';
+import { hiddenAddress } from '../../../words/address.ts';
+import { seriesIn, warningsIn } from '../formats/prometheus-answer.ts';
+import type { DiskHistory, Gap, ParsedInput } from '../parsed-input.ts';
+import { instanceOf, intervalsIn, type RecordedSeries, recordedIn, withRecordedScrapes } from '../recorded.ts';
+import { Address } from './http.ts';
 
 export interface PrometheusQuery {
   /** Such as `http://10.0.0.9:9090`. */

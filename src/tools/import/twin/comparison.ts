@@ -1,13 +1,13 @@
 /* Compares the metrics of a real cluster with those of its *twin*, the simulation that `import` built from it. */
 
-import { histogramQuantile } from '../../../model/metrics/histogram-quantile.js';
-import { readExposition } from '../exposition.js';
-import { SIZE } from '../facts/database.js';
-import { FSYNC } from '../facts/disk.js';
-import { isNearSaturation } from '../facts/leases.js';
-import type { ImportedCluster } from '../imported.js';
-import type { Labels, Samples } from '../samples.js';
-import type { TwinResult } from './twin.js';
+import { histogramQuantile } from '../../../model/metrics/histogram-quantile.ts';
+import { readExposition } from '../exposition.ts';
+import { SIZE } from '../facts/database.ts';
+import { FSYNC } from '../facts/disk.ts';
+import { isNearSaturation } from '../facts/leases.ts';
+import type { ImportedCluster } from '../imported.ts';
+import type { Labels, Samples } from '../samples.ts';
+import type { TwinResult } from './twin.ts';
 
 /** The metrics of a real or a simulated member. */
 interface Measured {

@@ -1,8 +1,8 @@
-import { commandCache } from '../../../host/cache/cache.js';
-import { simulate } from '../../../host/jobs/simulate.js';
-import { leaderChangesSinceStart } from '../../../run/measuring/meters/leader-changes.js';
-import { timesText } from '../../../words/number.js';
-import type { ImportedCluster } from '../imported.js';
+import { commandCache } from '../../../host/cache/cache.ts';
+import { simulate } from '../../../host/jobs/simulate.ts';
+import { leaderChangesSinceStart } from '../../../run/measuring/meters/leader-changes.ts';
+import { timesText } from '../../../words/number.ts';
+import type { ImportedCluster } from '../imported.ts';
 
 /** Election timeouts are random, so one stall may cost an election or not. This many seeds are tried at most. */
 const MAX_SEEDS = 10;

@@ -1,6 +1,6 @@
-import { significantDigitsText } from '../../../report/numbers.js';
-import { type Colors, renderTable } from '../../../report/table.js';
-import type { ComparedMetric, ComparedValue } from './comparison.js';
+import { significantDigitsText } from '../../../report/numbers.ts';
+import { type Colors, renderTable } from '../../../report/table.ts';
+import type { ComparedMetric, ComparedValue } from './comparison.ts';
 
 const UNCHECKED =
   'The twin is unchecked: the sources have no request latencies to compare it with. To check it, start the members with --metrics extensive and import two scrapes of each, or compare `etcdsim run` with what your clients measure.';

@@ -4,14 +4,14 @@
  */
 
 import { sum } from 'd3-array';
-import { commandCache } from '../../../host/cache/cache.js';
-import { type SimulationJob, simulate } from '../../../host/jobs/simulate.js';
-import type { Request } from '../../../model/api/index.js';
-import type { Observations } from '../../../model/observations.js';
-import { metricsPage } from '../../../report/open-metrics.js';
-import type { RunOutput } from '../../../run/index.js';
-import type { Setting } from '../../../scenario/settings.js';
-import type { ImportedCluster } from '../imported.js';
+import { commandCache } from '../../../host/cache/cache.ts';
+import { type SimulationJob, simulate } from '../../../host/jobs/simulate.ts';
+import type { Request } from '../../../model/api/index.ts';
+import type { Observations } from '../../../model/observations.ts';
+import { metricsPage } from '../../../report/open-metrics.ts';
+import type { RunOutput } from '../../../run/index.ts';
+import type { Setting } from '../../../scenario/settings.ts';
+import type { ImportedCluster } from '../imported.ts';
 
 export interface TwinResult {
   /** The simulated time. */

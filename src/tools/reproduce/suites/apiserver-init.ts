@@ -6,10 +6,10 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { median } from '../../../run/statistics/statistics.js';
-import { average, medianOfFew, pairedRatio } from '../results.js';
-import { BALANCER, DELAY, type Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { median } from '../../../run/statistics/statistics.ts';
+import { average, medianOfFew, pairedRatio } from '../results.ts';
+import { BALANCER, DELAY, type Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const RUNS: Runs = { scenario: 'apiserver-init-time', replications: 8 };
 

@@ -6,12 +6,12 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import type { FigureSeries } from '../../../run/result.js';
-import { mean, quantile } from '../../../run/statistics/statistics.js';
-import { type ElectionConditions, ElectionSeries } from '../election-trials.js';
-import { average, type Results, shareInterval } from '../results.js';
-import type { Cell, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import type { FigureSeries } from '../../../run/result.ts';
+import { mean, quantile } from '../../../run/statistics/statistics.ts';
+import { type ElectionConditions, ElectionSeries } from '../election-trials.ts';
+import { average, type Results, shareInterval } from '../results.ts';
+import type { Cell, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** The quantiles at which the times in `PUBLISHED` were read. */
 const SHARES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.995, 0.999, 0.9995];

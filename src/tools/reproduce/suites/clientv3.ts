@@ -5,18 +5,18 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { LEASE_COUNTS } from '../../../analysis/verify/observed.js';
-import { groupBy } from '../../../engine/index.js';
-import type { Operation } from '../../../model/client/index.js';
-import { Observations } from '../../../model/observations.js';
-import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
-import { runScenario } from '../../../run/run.js';
-import { mean, median, quantile } from '../../../run/statistics/statistics.js';
-import type { ResolvedScenario } from '../../../scenario/index.js';
-import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.js';
-import { average } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { LEASE_COUNTS } from '../../../analysis/verify/observed.ts';
+import { groupBy } from '../../../engine/index.ts';
+import type { Operation } from '../../../model/client/index.ts';
+import { Observations } from '../../../model/observations.ts';
+import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.ts';
+import { runScenario } from '../../../run/run.ts';
+import { mean, median, quantile } from '../../../run/statistics/statistics.ts';
+import type { ResolvedScenario } from '../../../scenario/index.ts';
+import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** One metric in one situation. `client` and `server` are versions; `trials` has one value per trial, separated by spaces. */
 type Row = Readonly<Record<'situation' | 'client' | 'server' | 'metric' | 'trials', string>>;

@@ -3,13 +3,13 @@
  * *small reads*: as a multiple of the time for a serializable read of 256 B. measurements/costs/README.md describes the trials.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import type { Role } from '../../../run/result.js';
-import { cpuPerOperation, type Work } from '../cost-trials.js';
-import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
-import type { Results } from '../results.js';
-import type { Cell, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { Role } from '../../../run/result.ts';
+import { cpuPerOperation, type Work } from '../cost-trials.ts';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
+import type { Results } from '../results.ts';
+import type { Cell, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 interface MeasuredCost extends Work {
   readonly role: Role;

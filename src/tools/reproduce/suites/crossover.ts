@@ -6,11 +6,11 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { measurements } from '../measurements.js';
-import { lineAndMarkers } from '../plots.js';
-import { average, type Results } from '../results.js';
-import { BALANCER, CLIENTS, closedLoop, DELAY, OPERATIONS, type Runs, TO_LEADER } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { measurements } from '../measurements.ts';
+import { lineAndMarkers } from '../plots.ts';
+import { average, type Results } from '../results.ts';
+import { BALANCER, CLIENTS, closedLoop, DELAY, OPERATIONS, type Runs, TO_LEADER } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const BALANCERS = { leader: TO_LEADER, 'round-robin': 'round-robin' };
 

@@ -3,8 +3,8 @@
  * turns each recorded metric into one comparison.
  */
 
-import type { Suite } from '../suite.js';
-import { verifiedRows } from './verify.js';
+import type { Suite } from '../suite.ts';
+import { verifiedRows } from './verify.ts';
 
 /** Each of these trials has led to a correction of the model, so all count as calibration. */
 const SYNCS = verifiedRows('disks/syncs.json', 'all');

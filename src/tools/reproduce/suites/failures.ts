@@ -7,13 +7,13 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
-import { median } from '../../../run/statistics/statistics.js';
-import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
-import { type Metric, medianOfFew, shareOfRuns } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
-import { verifiedRows } from './verify.js';
+import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.ts';
+import { median } from '../../../run/statistics/statistics.ts';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
+import { type Metric, medianOfFew, shareOfRuns } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
+import { verifiedRows } from './verify.ts';
 
 /** One trial with a real control plane. Calls are the updates and lists of a test client, the probe; its GETs are counted apart. */
 interface MeasuredFailure {

@@ -6,14 +6,14 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import type { Role } from '../../../run/result.js';
-import { median } from '../../../run/statistics/statistics.js';
-import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
-import { lineAndMarkers } from '../plots.js';
-import { average } from '../results.js';
-import { BALANCER, type Cell, DELAY, type Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { Role } from '../../../run/result.ts';
+import { median } from '../../../run/statistics/statistics.ts';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
+import { lineAndMarkers } from '../plots.ts';
+import { average } from '../results.ts';
+import { BALANCER, type Cell, DELAY, type Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** Everything ran on one machine with two cores, and etcd's data lay in memory. */
 const TESTBED: Cell = {

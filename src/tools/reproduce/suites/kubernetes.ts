@@ -6,14 +6,14 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import type { Request } from '../../../model/api/index.js';
-import type { Operation } from '../../../model/client/index.js';
-import { runScenario } from '../../../run/run.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { measurements } from '../measurements.js';
-import { average } from '../results.js';
-import type { Cell, RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import type { Request } from '../../../model/api/index.ts';
+import type { Operation } from '../../../model/client/index.ts';
+import { runScenario } from '../../../run/run.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { measurements } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { Cell, RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** The etcd requests for the key of a Deployment's pod, from its creation to its deletion. */
 const POD_REQUEST_ORDER =

@@ -6,12 +6,12 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { mean } from '../../../run/statistics/statistics.js';
-import { measurements } from '../measurements.js';
-import { lineAndMarkers } from '../plots.js';
-import { average } from '../results.js';
-import { BALANCER, type Cell, DELAY, EMPTY_STORE, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { mean } from '../../../run/statistics/statistics.ts';
+import { measurements } from '../measurements.ts';
+import { lineAndMarkers } from '../plots.ts';
+import { average } from '../results.ts';
+import { BALANCER, type Cell, DELAY, EMPTY_STORE, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const DELAYS_MS = [0, 15, 45];
 const delays = { [DELAY]: DELAYS_MS.map((ms) => `${ms}ms`) };

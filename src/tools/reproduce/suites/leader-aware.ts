@@ -5,10 +5,10 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { confidenceInterval } from '../../../run/statistics/statistics.js';
-import { average, type Metric } from '../results.js';
-import { BALANCER, type Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { confidenceInterval } from '../../../run/statistics/statistics.ts';
+import { average, type Metric } from '../results.ts';
+import { BALANCER, type Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const SCENARIO = 'reproduce/leader-aware';
 const VALUE_BYTES = 64 * 1024;

@@ -6,11 +6,11 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit, mean, median } from '../../../run/statistics/statistics.js';
-import { measurements } from '../measurements.js';
-import { exactly, medianRun, type Results, shareOfRuns } from '../results.js';
-import { DELAY, type Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit, mean, median } from '../../../run/statistics/statistics.ts';
+import { measurements } from '../measurements.ts';
+import { exactly, medianRun, type Results, shareOfRuns } from '../results.ts';
+import { DELAY, type Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** Elections after kills of a leader. All times are in ms, or in thousandths of the election timeout if that is not 1 s. */
 interface KillTimes {

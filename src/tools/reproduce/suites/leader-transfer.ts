@@ -5,9 +5,9 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { medianInterval, shareOfRuns } from '../results.js';
-import { DELAY, type Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { medianInterval, shareOfRuns } from '../results.ts';
+import { DELAY, type Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const RUNS: Runs = { scenario: 'reproduce/leader-transfer', replications: 10 };
 const TIMEOUT_MS = 5000;

@@ -4,12 +4,12 @@
  * A lease's *lateness* is the time from the end of its TTL until its key is deleted.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import { mean } from '../../../run/statistics/statistics.js';
-import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
-import { average } from '../results.js';
-import type { Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { groupBy } from '../../../engine/index.ts';
+import { mean } from '../../../run/statistics/statistics.ts';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** One trial of a scenario in scenarios/reproduce/. */
 interface Trial {

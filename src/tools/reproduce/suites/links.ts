@@ -6,13 +6,13 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { Simulator } from '../../../engine/index.js';
-import { Network } from '../../../model/network/index.js';
-import { mean } from '../../../run/statistics/statistics.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { average } from '../results.js';
-import type { Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { Simulator } from '../../../engine/index.ts';
+import { Network } from '../../../model/network/index.ts';
+import { mean } from '../../../run/statistics/statistics.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { average } from '../results.ts';
+import type { Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 interface ProbePlan {
   readonly count: number;

@@ -6,14 +6,14 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { LEAD_IN_SEC } from '../../../run/forecast/plan.js';
-import { runSession } from '../../../run/forecast/session.js';
-import { TRAINING_SETTINGS } from '../../../run/forecast/training-episode.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { measurements } from '../measurements.js';
-import { average, type Metric } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { LEAD_IN_SEC } from '../../../run/forecast/plan.ts';
+import { runSession } from '../../../run/forecast/session.ts';
+import { TRAINING_SETTINGS } from '../../../run/forecast/training-episode.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { measurements } from '../measurements.ts';
+import { average, type Metric } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** An episode in which many clients read 700 kB each from the leader, beside small background requests. */
 interface Measured {

@@ -4,12 +4,12 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { groupBy } from '../../../engine/index.js';
-import { mean } from '../../../run/statistics/statistics.js';
-import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
-import { average } from '../results.js';
-import type { Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { groupBy } from '../../../engine/index.ts';
+import { mean } from '../../../run/statistics/statistics.ts';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** One run of a plan on real etcd. Under Kubernetes, its values are about the user's API calls. */
 interface Trial {

@@ -1,12 +1,12 @@
-import { groupBy } from '../../../engine/index.js';
-import type { Request } from '../../../model/api/index.js';
-import type { ClientEvent } from '../../../model/client/index.js';
-import { Observations } from '../../../model/observations.js';
-import { runScenario } from '../../../run/index.js';
-import { quantile } from '../../../run/statistics/statistics.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import type { RunMetrics } from '../runs.js';
-import type { MeasuredOperation } from './pairs-measured.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { Request } from '../../../model/api/index.ts';
+import type { ClientEvent } from '../../../model/client/index.ts';
+import { Observations } from '../../../model/observations.ts';
+import { runScenario } from '../../../run/index.ts';
+import { quantile } from '../../../run/statistics/statistics.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import type { RunMetrics } from '../runs.ts';
+import type { MeasuredOperation } from './pairs-measured.ts';
 
 /** Requests are ignored for this long, until all connections are up and batching has reached a steady state. */
 const WARM_UP_US = 2e6;

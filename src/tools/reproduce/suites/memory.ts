@@ -5,19 +5,19 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { groupBy } from '../../../engine/index.js';
-import { prefixRangeEnd } from '../../../model/api/index.js';
-import type { EtcdClient } from '../../../model/client/index.js';
-import { prefillOf } from '../../../model/etcd/database/prefill.js';
-import { Cluster } from '../../../run/cluster.js';
-import type { Role } from '../../../run/result.js';
-import { settle } from '../../../run/settle.js';
-import { mean } from '../../../run/statistics/statistics.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
-import { average } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { groupBy } from '../../../engine/index.ts';
+import { prefixRangeEnd } from '../../../model/api/index.ts';
+import type { EtcdClient } from '../../../model/client/index.ts';
+import { prefillOf } from '../../../model/etcd/database/prefill.ts';
+import { Cluster } from '../../../run/cluster.ts';
+import type { Role } from '../../../run/result.ts';
+import { settle } from '../../../run/settle.ts';
+import { mean } from '../../../run/statistics/statistics.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const PREFIX = '/k/';
 const LISTS = 3;

@@ -7,17 +7,17 @@
  */
 
 import { sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.js';
-import type { Request } from '../../../model/api/index.js';
-import { BackgroundTraffic } from '../../../run/background-traffic.js';
-import { Cluster } from '../../../run/cluster.js';
-import { settle } from '../../../run/settle.js';
-import { mean, median } from '../../../run/statistics/statistics.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { measurements } from '../measurements.js';
-import { average } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { groupBy } from '../../../engine/index.ts';
+import type { Request } from '../../../model/api/index.ts';
+import { BackgroundTraffic } from '../../../run/background-traffic.ts';
+import { Cluster } from '../../../run/cluster.ts';
+import { settle } from '../../../run/settle.ts';
+import { mean, median } from '../../../run/statistics/statistics.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { measurements } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const SCENARIO = 'reproduce/operations';
 const PREFILL = 'cluster.prefill';

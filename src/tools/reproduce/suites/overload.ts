@@ -6,17 +6,17 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { egressDelay } from '../../../model/faults/egress-delay.js';
-import { Observations } from '../../../model/observations.js';
-import { BackgroundTraffic } from '../../../run/background-traffic.js';
-import { Cluster } from '../../../run/cluster.js';
-import { OverloadTool } from '../../../run/overload-tool.js';
-import { settle } from '../../../run/settle.js';
-import { mean } from '../../../run/statistics/statistics.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { average, shareOfRuns } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { egressDelay } from '../../../model/faults/egress-delay.ts';
+import { Observations } from '../../../model/observations.ts';
+import { BackgroundTraffic } from '../../../run/background-traffic.ts';
+import { Cluster } from '../../../run/cluster.ts';
+import { OverloadTool } from '../../../run/overload-tool.ts';
+import { settle } from '../../../run/settle.ts';
+import { mean } from '../../../run/statistics/statistics.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { average, shareOfRuns } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** 100 clients, each with 2 linearizable gets of 700 kB in flight at the leader. */
 const LOAD = { clients: 100, connections: 100, inFlight: 2, count: 0, valueBytes: 700_000 };

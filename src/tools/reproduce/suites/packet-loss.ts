@@ -3,8 +3,8 @@
  * `verifiedRows` turns each recorded metric into one comparison.
  */
 
-import type { Suite } from '../suite.js';
-import { verifiedRows } from './verify.js';
+import type { Suite } from '../suite.ts';
+import { verifiedRows } from './verify.ts';
 
 /** Names of trials: `loss-2-at-20` has 2 % loss at 20 requests per second. */
 const LOSS_TRIALS = [2, 10].flatMap((percent) => [20, 80, 200].map((perSec) => `loss-${percent}-at-${perSec}`));

@@ -8,9 +8,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { HistogramBucket } from '../../../engine/index.js';
-import { countedBetween, pastedHistogram } from '../../../scenario/pasted-histogram.js';
-import { RAW_MEASUREMENTS } from '../measurements.js';
+import type { HistogramBucket } from '../../../engine/index.ts';
+import { countedBetween, pastedHistogram } from '../../../scenario/pasted-histogram.ts';
+import { RAW_MEASUREMENTS } from '../measurements.ts';
 
 /** `lget` is a linearizable get, and `sget` a serializable get. */
 export const OPERATIONS = ['put', 'lget', 'sget'] as const;

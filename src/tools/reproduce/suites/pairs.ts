@@ -9,13 +9,13 @@
 
 import { dirname } from 'node:path';
 import { sum } from 'd3-array';
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.js';
-import { DISK_PROFILES, measuredDisk } from '../../../scenario/disks.js';
-import { average, exactly } from '../results.js';
-import type { Cell, Runs } from '../runs.js';
-import type { Measurement, RawDataSuite, Suite } from '../suite.js';
-import { memberLatencies, sampleName } from './member-latencies.js';
-import { bucketsOf, type Conditions, OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.ts';
+import { DISK_PROFILES, measuredDisk } from '../../../scenario/disks.ts';
+import { average, exactly } from '../results.ts';
+import type { Cell, Runs } from '../runs.ts';
+import type { Measurement, RawDataSuite, Suite } from '../suite.ts';
+import { memberLatencies, sampleName } from './member-latencies.ts';
+import { bucketsOf, type Conditions, OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.ts';
 
 const SCENARIO = 'reproduce/pairs';
 /** The cores of the machine, and how long the metrics were observed. */

@@ -5,11 +5,11 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { runScenario } from '../../../run/run.js';
-import type { ResolvedScenario } from '../../../scenario/config.js';
-import { average } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { runScenario } from '../../../run/run.ts';
+import type { ResolvedScenario } from '../../../scenario/config.ts';
+import { average } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const TARGET = 'faults[0].target';
 const SECONDS = Array.from({ length: 10 }, (_, second) => second);

@@ -3,10 +3,10 @@
  * report with its values (`figures`), and for each value the simulations (`runs`) and the metric that should reproduce it.
  */
 
-import { yamlData } from '../measurements.js';
-import { average } from '../results.js';
-import type { RunMetrics, Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { yamlData } from '../measurements.ts';
+import { average } from '../results.ts';
+import type { RunMetrics, Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** What somebody has reported about a cluster of their own. */
 interface Report {

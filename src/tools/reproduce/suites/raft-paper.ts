@@ -13,10 +13,10 @@ import {
   mean,
   median,
   quantile,
-} from '../../../run/statistics/statistics.js';
-import { ElectionSeries } from '../election-trials.js';
-import type { Runs } from '../runs.js';
-import type { Measurement, RawDataSuite } from '../suite.js';
+} from '../../../run/statistics/statistics.ts';
+import { ElectionSeries } from '../election-trials.ts';
+import type { Runs } from '../runs.ts';
+import type { Measurement, RawDataSuite } from '../suite.ts';
 
 const ELECTIONS = 10_000;
 /** Further ranges of election timeouts (ms) in the paper's figure. There is no data for them, only what the text says of some. */

@@ -1,6 +1,6 @@
-import { average } from '../results.js';
-import { BALANCER, DELAY, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { average } from '../results.ts';
+import { BALANCER, DELAY, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const RATE = 'workload.rate';
 

@@ -6,9 +6,9 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { average, medianRun, shareOfRuns } from '../results.js';
-import type { Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { average, medianRun, shareOfRuns } from '../results.ts';
+import type { Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** The share of leaders that survive a step from 0 to this delay. Where the source says "mostly", half or more is accepted. */
 const STEPS = [

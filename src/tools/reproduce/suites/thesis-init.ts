@@ -7,10 +7,10 @@
  */
 
 import { sum } from 'd3-array';
-import { lineAndMarkers } from '../plots.js';
-import { average, pairedRatio, type Results } from '../results.js';
-import { BALANCER, DELAY, type Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { lineAndMarkers } from '../plots.ts';
+import { average, pairedRatio, type Results } from '../results.ts';
+import { BALANCER, DELAY, type Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 const RUNS: Runs = { scenario: 'thesis-init-time', replications: 8 };
 const BALANCERS = ['round-robin', 'pick-leader'] as const;

@@ -6,10 +6,10 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { measurements } from '../measurements.js';
-import { average, type Metric } from '../results.js';
-import { BALANCER, CLIENTS, closedLoop, OPERATIONS } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { measurements } from '../measurements.ts';
+import { average, type Metric } from '../results.ts';
+import { BALANCER, CLIENTS, closedLoop, OPERATIONS } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /**
  * One measured load, with values of 256 bytes on up to 100 connections. CPU times are per operation; the followers' are

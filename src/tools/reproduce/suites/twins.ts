@@ -10,13 +10,13 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
-import { PACKAGE_ROOT } from '../../../cli/package-info.js';
-import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.js';
-import { average, exactly } from '../results.js';
-import type { Cell, Runs } from '../runs.js';
-import type { Measurement, RawDataSuite, Suite } from '../suite.js';
-import { memberLatencies, sampleName } from './member-latencies.js';
-import { OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.js';
+import { PACKAGE_ROOT } from '../../../cli/package-info.ts';
+import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.ts';
+import { average, exactly } from '../results.ts';
+import type { Cell, Runs } from '../runs.ts';
+import type { Measurement, RawDataSuite, Suite } from '../suite.ts';
+import { memberLatencies, sampleName } from './member-latencies.ts';
+import { OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.ts';
 
 /** The base scenario. A twin replaces its cluster, network, client and workload. */
 const SCENARIO = 'reproduce/pairs';

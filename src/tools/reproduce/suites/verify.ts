@@ -7,14 +7,14 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../analysis/verify/agreement.js';
-import { allowanceOf, slowedCallers } from '../../../analysis/verify/allowance.js';
-import { type MetricValues, unitOf } from '../../../analysis/verify/observed.js';
-import { simulatedValues } from '../../../analysis/verify/simulated.js';
-import { RAW_MEASUREMENTS } from '../measurements.js';
-import type { Results } from '../results.js';
-import type { Runs } from '../runs.js';
-import type { Measurement, Suite } from '../suite.js';
+import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../analysis/verify/agreement.ts';
+import { allowanceOf, slowedCallers } from '../../../analysis/verify/allowance.ts';
+import { type MetricValues, unitOf } from '../../../analysis/verify/observed.ts';
+import { simulatedValues } from '../../../analysis/verify/simulated.ts';
+import { RAW_MEASUREMENTS } from '../measurements.ts';
+import type { Results } from '../results.ts';
+import type { Runs } from '../runs.ts';
+import type { Measurement, Suite } from '../suite.ts';
 
 /** One stored run of a scenario on real etcd, by `etcdsim verify`. */
 interface StoredTrial {

@@ -6,13 +6,13 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OptionValues } from '../../../engine/index.js';
-import type { OPTIONS } from '../../../model/workload/kubernetes/options.js';
-import { readOffsetUs } from '../../../model/workload/kubernetes/probe.js';
-import type { ApiRequest, RealApiClient } from './api-client.js';
-import { nowUs, sleepUntil, TrialFailed } from './clock.js';
-import type { ControlPlane } from './control-plane.js';
-import type { RealRequest } from './workload.js';
+import type { OptionValues } from '../../../engine/index.ts';
+import type { OPTIONS } from '../../../model/workload/kubernetes/options.ts';
+import { readOffsetUs } from '../../../model/workload/kubernetes/probe.ts';
+import type { ApiRequest, RealApiClient } from './api-client.ts';
+import { nowUs, sleepUntil, TrialFailed } from './clock.ts';
+import type { ControlPlane } from './control-plane.ts';
+import type { RealRequest } from './workload.ts';
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PODS = '/api/v1/pods';

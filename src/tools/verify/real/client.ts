@@ -6,23 +6,23 @@
  */
 
 import type { Client } from '@grpc/grpc-js';
-import { optionValues, type Streams } from '../../../engine/index.js';
-import { CLIENT_ERRORS, type Outcome, type Request } from '../../../model/api/index.js';
-import { Channel, type ChannelParts } from '../../../model/client/channel.js';
-import type { ClientConfig } from '../../../model/client/config.js';
+import { optionValues, type Streams } from '../../../engine/index.ts';
+import { CLIENT_ERRORS, type Outcome, type Request } from '../../../model/api/index.ts';
+import { Channel, type ChannelParts } from '../../../model/client/channel.ts';
+import type { ClientConfig } from '../../../model/client/config.ts';
 import type {
   PickableSubconnection,
   PickerPolicy,
   PolicyEnv,
   ReadySubconnections,
-} from '../../../model/client/policy.js';
-import { NEXT_DIAL_US } from '../../../model/client/release.js';
-import { SetUpWatch } from '../../../model/client/set-up-watch.js';
-import type { Subconnection } from '../../../model/client/subconnection.js';
-import { policyNamed } from '../../../run/cluster.js';
-import { nowUs } from './clock.js';
-import { openConnection, openStream } from './etcd-grpc.js';
-import { RealSubconnection } from './subconnection.js';
+} from '../../../model/client/policy.ts';
+import { NEXT_DIAL_US } from '../../../model/client/release.ts';
+import { SetUpWatch } from '../../../model/client/set-up-watch.ts';
+import type { Subconnection } from '../../../model/client/subconnection.ts';
+import { policyNamed } from '../../../run/cluster.ts';
+import { nowUs } from './clock.ts';
+import { openConnection, openStream } from './etcd-grpc.ts';
+import { RealSubconnection } from './subconnection.ts';
 
 interface ProgramParts {
   readonly name: string;

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Handler, Simulator, type Timer } from '../../../engine/index.js';
+import { type Handler, Simulator, type Timer } from '../../../engine/index.ts';
 
 /** The machine's monotonic clock, which is the same in all of its processes. */
 export function nowUs(): number {

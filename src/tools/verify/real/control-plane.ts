@@ -9,9 +9,9 @@ import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RealApiClient } from './api-client.js';
-import { nowUs, TrialFailed, until } from './clock.js';
-import { type CommandLine, freePorts, hasEnded, type Processes, signalAndWait } from './processes.js';
+import { RealApiClient } from './api-client.ts';
+import { nowUs, TrialFailed, until } from './clock.ts';
+import { type CommandLine, freePorts, hasEnded, type Processes, signalAndWait } from './processes.ts';
 
 export const COMPONENTS = ['kube-controller-manager', 'kube-scheduler'] as const;
 export type Component = (typeof COMPONENTS)[number];

@@ -18,8 +18,8 @@ import type {
   TxnOperationResponse,
   Value,
   WatchEvent,
-} from '../../../model/api/index.js';
-import { KEEPALIVE_US } from '../../../model/etcd/etcdctl.js';
+} from '../../../model/api/index.ts';
+import { KEEPALIVE_US } from '../../../model/etcd/etcdctl.ts';
 
 /**
  * The fields of etcd's API that are used here, and a `padding` that etcd ignores. Source of their numbers: etcd,

@@ -6,15 +6,15 @@
  * operator, which etcd may refuse. A *cut* blocks traffic from one host to another.
  */
 
-import { type OptionDeclarations, type OptionValues, optionValues } from '../../../engine/index.js';
-import type { FaultConfig } from '../../../model/faults/config.js';
-import type { Cut } from '../../../model/faults/cut-link.js';
-import type { Fault, Remedy } from '../../../model/faults/fault.js';
-import { until } from './clock.js';
-import type { RealCluster, RealMember } from './etcd-cluster.js';
-import { CallFailed } from './etcd-grpc.js';
-import type { Topology } from './links.js';
-import type { RealWorkload } from './workload.js';
+import { type OptionDeclarations, type OptionValues, optionValues } from '../../../engine/index.ts';
+import type { FaultConfig } from '../../../model/faults/config.ts';
+import type { Cut } from '../../../model/faults/cut-link.ts';
+import type { Fault, Remedy } from '../../../model/faults/fault.ts';
+import { until } from './clock.ts';
+import type { RealCluster, RealMember } from './etcd-cluster.ts';
+import { CallFailed } from './etcd-grpc.ts';
+import type { Topology } from './links.ts';
+import type { RealWorkload } from './workload.ts';
 
 /** What the faults of a trial act on. */
 export interface TrialEnv {

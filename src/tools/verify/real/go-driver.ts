@@ -14,11 +14,11 @@ import {
   ETCD_ERRORS,
   type Outcome,
   type Request,
-} from '../../../model/api/index.js';
-import type { ClientConfig, EtcdClient } from '../../../model/client/index.js';
-import { TrialFailed, type WallClockSimulator } from './clock.js';
-import type { RealCluster } from './etcd-cluster.js';
-import { eventOf, outcomeOf, type Reply } from './etcd-grpc.js';
+} from '../../../model/api/index.ts';
+import type { ClientConfig, EtcdClient } from '../../../model/client/index.ts';
+import { TrialFailed, type WallClockSimulator } from './clock.ts';
+import type { RealCluster } from './etcd-cluster.ts';
+import { eventOf, outcomeOf, type Reply } from './etcd-grpc.ts';
 
 /** The version of the protocol. driver/main.go has the same number. */
 export const DRIVER_PROTOCOL = 1;

@@ -5,20 +5,20 @@
  * A *remedy* is a restart or a replacement that ends a member's earlier faults.
  */
 
-import type { StepAttempt } from '../../../analysis/verify/observed.js';
-import { optionValues } from '../../../engine/index.js';
-import type { FaultConfig } from '../../../model/faults/config.js';
-import type { Cut } from '../../../model/faults/cut-link.js';
-import { effectOf, isEndedBy, type Remedy } from '../../../model/faults/fault.js';
-import { faults } from '../../../model/faults/index.js';
-import { resolveTargets } from '../../../model/faults/targets.js';
-import type { FaultPeriod } from '../../../run/impact/episodes.js';
-import { traitsOfPeriod } from '../../../run/impact/run-events.js';
-import { nowUs, sleepUntil } from './clock.js';
-import type { RealMember } from './etcd-cluster.js';
-import { CallFailed } from './etcd-grpc.js';
-import type { EndFault, RealFaultEnv, TrialEnv } from './fault-env.js';
-import { REAL_FAULTS } from './faults.js';
+import type { StepAttempt } from '../../../analysis/verify/observed.ts';
+import { optionValues } from '../../../engine/index.ts';
+import type { FaultConfig } from '../../../model/faults/config.ts';
+import type { Cut } from '../../../model/faults/cut-link.ts';
+import { effectOf, isEndedBy, type Remedy } from '../../../model/faults/fault.ts';
+import { faults } from '../../../model/faults/index.ts';
+import { resolveTargets } from '../../../model/faults/targets.ts';
+import type { FaultPeriod } from '../../../run/impact/episodes.ts';
+import { traitsOfPeriod } from '../../../run/impact/run-events.ts';
+import { nowUs, sleepUntil } from './clock.ts';
+import type { RealMember } from './etcd-cluster.ts';
+import { CallFailed } from './etcd-grpc.ts';
+import type { EndFault, RealFaultEnv, TrialEnv } from './fault-env.ts';
+import { REAL_FAULTS } from './faults.ts';
 
 type Attempt = { -readonly [Key in keyof StepAttempt]: StepAttempt[Key] };
 

@@ -6,15 +6,15 @@
  * server.
  */
 
-import { Simulator } from '../../../engine/index.js';
-import type { Cut } from '../../../model/faults/cut-link.js';
-import { saveSnapshot } from '../../../model/faults/save-snapshot.js';
-import { Network } from '../../../model/network/index.js';
-import { LOST } from '../../../model/network/netem.js';
-import type { Traffic } from '../../../model/network/types.js';
-import type { ResolvedScenario } from '../../../scenario/index.js';
-import { apiserverHosts, type Site, zoneAround } from '../../../scenario/placement.js';
-import type { CommandLine } from './processes.js';
+import { Simulator } from '../../../engine/index.ts';
+import type { Cut } from '../../../model/faults/cut-link.ts';
+import { saveSnapshot } from '../../../model/faults/save-snapshot.ts';
+import { Network } from '../../../model/network/index.ts';
+import { LOST } from '../../../model/network/netem.ts';
+import type { Traffic } from '../../../model/network/types.ts';
+import type { ResolvedScenario } from '../../../scenario/index.ts';
+import { apiserverHosts, type Site, zoneAround } from '../../../scenario/placement.ts';
+import type { CommandLine } from './processes.ts';
 
 /** The hosts of a trial, and the network between them. */
 export interface Topology {

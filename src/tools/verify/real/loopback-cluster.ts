@@ -1,8 +1,8 @@
-import { InvalidScenario, parseScenario } from '../../../scenario/index.js';
-import { RealCluster } from './etcd-cluster.js';
-import { topologyOf } from './links.js';
-import type { CommandLine, Processes } from './processes.js';
-import { Relays } from './relays.js';
+import { InvalidScenario, parseScenario } from '../../../scenario/index.ts';
+import { RealCluster } from './etcd-cluster.ts';
+import { topologyOf } from './links.ts';
+import type { CommandLine, Processes } from './processes.ts';
+import { Relays } from './relays.ts';
 
 /**
  * Starts real etcd members on 127.0.0.1, for tests and scripts. TCP relays in front of their ports apply the network's delays.

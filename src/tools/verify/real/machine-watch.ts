@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nowUs } from './clock.js';
+import { nowUs } from './clock.ts';
 
 /** How loaded this machine was during a trial, which is a run on real servers. */
 export interface Conditions {

@@ -5,19 +5,19 @@
  * As in the simulation, only a backup travels over the scenario's network. The other requests reach their member directly.
  */
 
-import { prefixRangeEnd, type Request } from '../../../model/api/index.js';
-import { ALREADY_COMPACTED } from '../../../model/etcd/etcdctl.js';
-import { compact } from '../../../model/faults/compact.js';
-import type { Cut } from '../../../model/faults/cut-link.js';
-import { defragment } from '../../../model/faults/defragment.js';
-import { defragmentAll } from '../../../model/faults/defragment-all.js';
-import { deleteKeys } from '../../../model/faults/delete-keys.js';
-import { disarm } from '../../../model/faults/disarm.js';
-import { startingWith } from '../../../model/faults/operator.js';
-import { backupHost, saveSnapshot } from '../../../model/faults/save-snapshot.js';
-import { roughSize } from '../../../words/number.js';
-import type { RealMember } from './etcd-cluster.js';
-import { callOf, outcomeOf, receiveSnapshot, refusal } from './etcd-grpc.js';
+import { prefixRangeEnd, type Request } from '../../../model/api/index.ts';
+import { ALREADY_COMPACTED } from '../../../model/etcd/etcdctl.ts';
+import { compact } from '../../../model/faults/compact.ts';
+import type { Cut } from '../../../model/faults/cut-link.ts';
+import { defragment } from '../../../model/faults/defragment.ts';
+import { defragmentAll } from '../../../model/faults/defragment-all.ts';
+import { deleteKeys } from '../../../model/faults/delete-keys.ts';
+import { disarm } from '../../../model/faults/disarm.ts';
+import { startingWith } from '../../../model/faults/operator.ts';
+import { backupHost, saveSnapshot } from '../../../model/faults/save-snapshot.ts';
+import { roughSize } from '../../../words/number.ts';
+import type { RealMember } from './etcd-cluster.ts';
+import { callOf, outcomeOf, receiveSnapshot, refusal } from './etcd-grpc.ts';
 import {
   failureOf,
   isUndecided,
@@ -27,7 +27,7 @@ import {
   type RealFaultEnv,
   realFault,
   waitFor,
-} from './fault-env.js';
+} from './fault-env.ts';
 
 /** The values of `AlarmRequest.action`. */
 const ALARM_ACTIONS = { get: 0, deactivate: 2 } as const;

@@ -7,15 +7,15 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { changeEndpoints } from '../../../model/faults/change-endpoints.js';
-import { changeMembers } from '../../../model/faults/change-members.js';
-import { NO_LEADER } from '../../../model/faults/fault.js';
-import { addLearner, PROMOTION_RETRY_US, promoteLearner } from '../../../model/faults/learner.js';
-import { RETRY_AFTER_US } from '../../../model/faults/operator.js';
-import { HAND_OVER_US, replaceMember } from '../../../model/faults/replace-member.js';
-import { nowUs } from './clock.js';
-import type { RealMember } from './etcd-cluster.js';
-import { type CallFailed, refusal } from './etcd-grpc.js';
+import { changeEndpoints } from '../../../model/faults/change-endpoints.ts';
+import { changeMembers } from '../../../model/faults/change-members.ts';
+import { NO_LEADER } from '../../../model/faults/fault.ts';
+import { addLearner, PROMOTION_RETRY_US, promoteLearner } from '../../../model/faults/learner.ts';
+import { RETRY_AFTER_US } from '../../../model/faults/operator.ts';
+import { HAND_OVER_US, replaceMember } from '../../../model/faults/replace-member.ts';
+import { nowUs } from './clock.ts';
+import type { RealMember } from './etcd-cluster.ts';
+import { type CallFailed, refusal } from './etcd-grpc.ts';
 import {
   caughtUp,
   type EndFault,
@@ -26,7 +26,7 @@ import {
   type RealFaultEnv,
   realFault,
   waitFor,
-} from './fault-env.js';
+} from './fault-env.ts';
 
 export const MEMBERSHIP_OPERATIONS: readonly RealFault[] = [
   realFault(changeMembers, (env, target, { change, through }) =>

@@ -7,14 +7,14 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectivityState } from '@grpc/grpc-js';
-import { CLIENT_ERRORS, type LeaseResponse } from '../../../model/api/index.js';
-import type { Channel } from '../../../model/client/channel.js';
-import type { EtcdClient } from '../../../model/client/index.js';
-import { LeaseStream, type Renewal } from '../../../model/client/lease-stream.js';
-import { call, type RealProgram } from './client.js';
-import type { WallClockSimulator } from './clock.js';
-import { eventOf, outcomeOf, type Reply } from './etcd-grpc.js';
-import type { RealClient } from './go-driver.js';
+import { CLIENT_ERRORS, type LeaseResponse } from '../../../model/api/index.ts';
+import type { Channel } from '../../../model/client/channel.ts';
+import type { EtcdClient } from '../../../model/client/index.ts';
+import { LeaseStream, type Renewal } from '../../../model/client/lease-stream.ts';
+import { call, type RealProgram } from './client.ts';
+import type { WallClockSimulator } from './clock.ts';
+import { eventOf, outcomeOf, type Reply } from './etcd-grpc.ts';
+import type { RealClient } from './go-driver.ts';
 
 interface ClientParts {
   readonly program: RealProgram;

@@ -11,14 +11,14 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@grpc/grpc-js';
-import { SIMULATED_CALL_MS } from '../../../analysis/verify/allowance.js';
-import { operationOf } from '../../../analysis/verify/observed.js';
-import { groupBy } from '../../../engine/index.js';
-import { median } from '../../../run/statistics/statistics.js';
-import { nowUs } from './clock.js';
-import type { RealCluster } from './etcd-cluster.js';
-import { openConnection, send } from './etcd-grpc.js';
-import type { RealRequest } from './workload.js';
+import { SIMULATED_CALL_MS } from '../../../analysis/verify/allowance.ts';
+import { operationOf } from '../../../analysis/verify/observed.ts';
+import { groupBy } from '../../../engine/index.ts';
+import { median } from '../../../run/statistics/statistics.ts';
+import { nowUs } from './clock.ts';
+import type { RealCluster } from './etcd-cluster.ts';
+import { openConnection, send } from './etcd-grpc.ts';
+import type { RealRequest } from './workload.ts';
 
 export interface Overhead {
   /** The overhead of a small call that a member answers at once. */

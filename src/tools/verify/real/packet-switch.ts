@@ -7,10 +7,10 @@
  */
 
 import { createSocket } from 'node:dgram';
-import { ExactTimers, nowUs } from './clock.js';
-import { FairQueue } from './fair-queue.js';
-import { type LinkChange, Links, type Topology } from './links.js';
-import { DIRECT_SUBNET, HARNESS, redirect, UNDERLAY, VXLAN_PORT } from './packets.js';
+import { ExactTimers, nowUs } from './clock.ts';
+import { FairQueue } from './fair-queue.ts';
+import { type LinkChange, Links, type Topology } from './links.ts';
+import { DIRECT_SUBNET, HARNESS, redirect, UNDERLAY, VXLAN_PORT } from './packets.ts';
 
 /** A message from the parent process. `begin` and `end` apply and undo a network fault. */
 export type SwitchCommand =

@@ -5,11 +5,11 @@
  * (`history`), and a share of free pages.
  */
 
-import { type Outcome, prefixRangeEnd, type Request } from '../../../model/api/index.js';
-import type { AddedKeys } from '../../../model/etcd/database/initial-state.js';
-import { groupsOf, type Prefill } from '../../../model/etcd/database/prefill.js';
-import { keyAt, PREFILLED } from '../../../model/etcd/storage/population.js';
-import { TrialFailed } from './clock.js';
+import { type Outcome, prefixRangeEnd, type Request } from '../../../model/api/index.ts';
+import type { AddedKeys } from '../../../model/etcd/database/initial-state.ts';
+import { groupsOf, type Prefill } from '../../../model/etcd/database/prefill.ts';
+import { keyAt, PREFILLED } from '../../../model/etcd/storage/population.ts';
+import { TrialFailed } from './clock.ts';
 
 /** The largest prefill that a trial accepts. Every member stores it in the temporary folder. */
 export const MAX_PREFILL = { sizeBytes: 256 * 2 ** 20, versions: 200_000 } as const;

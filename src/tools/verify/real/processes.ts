@@ -8,7 +8,7 @@ import { accessSync, appendFileSync, constants, readdirSync, readFileSync, rmSyn
 import { type AddressInfo, createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { TrialFailed } from './clock.js';
+import { TrialFailed } from './clock.ts';
 
 /** A program and its arguments. */
 export type CommandLine = readonly string[];

@@ -7,17 +7,17 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { optionValues } from '../../../engine/index.js';
-import type { ComponentEvent } from '../../../model/workload/events.js';
-import { kubeApiserverInit } from '../../../model/workload/kube-apiserver-init/index.js';
-import { OPTIONS } from '../../../model/workload/kubernetes/options.js';
-import type { ResolvedScenario } from '../../../scenario/index.js';
-import { firstEndpoints } from '../../../scenario/placement.js';
-import { ApiLoad } from './api-load.js';
-import { nowUs, until } from './clock.js';
-import { COMPONENTS, ControlPlane, type KubernetesPrograms, type ProcessEvent } from './control-plane.js';
-import type { RealCluster } from './etcd-cluster.js';
-import type { RealWorkload, WorkloadRecord } from './workload.js';
+import { optionValues } from '../../../engine/index.ts';
+import type { ComponentEvent } from '../../../model/workload/events.ts';
+import { kubeApiserverInit } from '../../../model/workload/kube-apiserver-init/index.ts';
+import { OPTIONS } from '../../../model/workload/kubernetes/options.ts';
+import type { ResolvedScenario } from '../../../scenario/index.ts';
+import { firstEndpoints } from '../../../scenario/placement.ts';
+import { ApiLoad } from './api-load.ts';
+import { nowUs, until } from './clock.ts';
+import { COMPONENTS, ControlPlane, type KubernetesPrograms, type ProcessEvent } from './control-plane.ts';
+import type { RealCluster } from './etcd-cluster.ts';
+import type { RealWorkload, WorkloadRecord } from './workload.ts';
 
 const TITLES = { 'kube-controller-manager': 'controller manager', 'kube-scheduler': 'scheduler' } as const;
 const LEASE_METRICS = { 'kube-controller-manager': 'kcm_lease', 'kube-scheduler': 'scheduler_lease' } as const;

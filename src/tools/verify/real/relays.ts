@@ -7,10 +7,10 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { SEGMENT_BYTES } from '../../../model/network/index.js';
-import { ExactTimers, nowUs } from './clock.js';
-import { type LinkChange, Links, type MemberPlacement, type RealNetwork, type Route, type Topology } from './links.js';
-import { freePorts } from './processes.js';
+import { SEGMENT_BYTES } from '../../../model/network/index.ts';
+import { ExactTimers, nowUs } from './clock.ts';
+import { type LinkChange, Links, type MemberPlacement, type RealNetwork, type Route, type Topology } from './links.ts';
+import { freePorts } from './processes.ts';
 
 /** The faults that relays can only approximate, and how. */
 export const APPROXIMATED: Readonly<Record<string, string>> = {

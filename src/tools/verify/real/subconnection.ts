@@ -4,12 +4,12 @@
  */
 
 import { type Client, connectivityState } from '@grpc/grpc-js';
-import type { Outcome } from '../../../model/api/index.js';
-import type { ClientConfig } from '../../../model/client/config.js';
-import type { ConnectivityState } from '../../../model/client/policy.js';
-import type { Subconnection } from '../../../model/client/subconnection.js';
-import { nowUs } from './clock.js';
-import { callOf, openConnection, outcomeOf, send } from './etcd-grpc.js';
+import type { Outcome } from '../../../model/api/index.ts';
+import type { ClientConfig } from '../../../model/client/config.ts';
+import type { ConnectivityState } from '../../../model/client/policy.ts';
+import type { Subconnection } from '../../../model/client/subconnection.ts';
+import { nowUs } from './clock.ts';
+import { callOf, openConnection, outcomeOf, send } from './etcd-grpc.ts';
 
 /** Source: grpc/doc/connection-backoff.md. */
 const BACKOFF = { baseMs: 1000, multiplier: 1.6, jitterRatio: 0.2, maxMs: 120_000 } as const;

@@ -3,8 +3,8 @@
  * its parent disconnects, for whatever reason, it kills the servers and deletes their data.
  */
 
-import { type CommandLine, Processes } from './processes.js';
-import { runTrial, type Trial, type TrialOptions } from './trial.js';
+import { type CommandLine, Processes } from './processes.ts';
+import { runTrial, type Trial, type TrialOptions } from './trial.ts';
 
 export interface TrialStart {
   readonly order: TrialOptions;

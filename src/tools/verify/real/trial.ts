@@ -2,25 +2,25 @@
  * Runs one trial on real etcd (and Kubernetes) processes on this machine, for comparison with the simulation.
  */
 
-import type { StepAttempt } from '../../../analysis/verify/observed.js';
-import type { FaultPeriod } from '../../../run/impact/episodes.js';
-import type { ResolvedScenario } from '../../../scenario/index.js';
-import { nowUs, sleepUntil } from './clock.js';
-import type { KubernetesPrograms } from './control-plane.js';
-import { LONG_CONNECTED_US, RealCluster, type RealMember } from './etcd-cluster.js';
-import { never } from './fault-env.js';
-import { needsStrace } from './faults.js';
-import { RealInjector } from './injector.js';
-import { type RealNetwork, topologyOf } from './links.js';
-import { RealLoad } from './load.js';
-import { type Conditions, watchMachine } from './machine-watch.js';
-import { NEED_LONG_CONNECTIONS } from './membership.js';
-import { Namespaces } from './namespaces.js';
-import { type Overhead, OverheadMeter } from './overhead.js';
-import type { Processes } from './processes.js';
-import { RealKubernetes } from './real-kubernetes.js';
-import { Relays } from './relays.js';
-import type { WorkloadRecord } from './workload.js';
+import type { StepAttempt } from '../../../analysis/verify/observed.ts';
+import type { FaultPeriod } from '../../../run/impact/episodes.ts';
+import type { ResolvedScenario } from '../../../scenario/index.ts';
+import { nowUs, sleepUntil } from './clock.ts';
+import type { KubernetesPrograms } from './control-plane.ts';
+import { LONG_CONNECTED_US, RealCluster, type RealMember } from './etcd-cluster.ts';
+import { never } from './fault-env.ts';
+import { needsStrace } from './faults.ts';
+import { RealInjector } from './injector.ts';
+import { type RealNetwork, topologyOf } from './links.ts';
+import { RealLoad } from './load.ts';
+import { type Conditions, watchMachine } from './machine-watch.ts';
+import { NEED_LONG_CONNECTIONS } from './membership.ts';
+import { Namespaces } from './namespaces.ts';
+import { type Overhead, OverheadMeter } from './overhead.ts';
+import type { Processes } from './processes.ts';
+import { RealKubernetes } from './real-kubernetes.ts';
+import { Relays } from './relays.ts';
+import type { WorkloadRecord } from './workload.ts';
 
 export type NetworkKind = 'namespaces' | 'loopback';
 

@@ -2,10 +2,10 @@
  * The interface of a workload in a trial, and what the workload records.
  */
 
-import type { Reported } from '../../../analysis/verify/observed.js';
-import type { RecordedOperation } from '../../../checking/history/index.js';
-import type { Outcome, Request } from '../../../model/api/index.js';
-import type { ComponentEvent } from '../../../model/workload/events.js';
+import type { Reported } from '../../../analysis/verify/observed.ts';
+import type { RecordedOperation } from '../../../checking/history/index.ts';
+import type { Outcome, Request } from '../../../model/api/index.ts';
+import type { ComponentEvent } from '../../../model/workload/events.ts';
 
 /** A request to a real server. Times count from the start of the workload. */
 export interface RealRequest {

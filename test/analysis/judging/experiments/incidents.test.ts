@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { incidentsOf } from '../../../../src/analysis/judging/experiments/incidents.js';
-import { parseScenario } from '../../../../src/index.js';
-import { runScenario } from '../../../../src/run/run.js';
+import { incidentsOf } from '../../../../src/analysis/judging/experiments/incidents.ts';
+import { parseScenario } from '../../../../src/index.ts';
+import { runScenario } from '../../../../src/run/run.ts';
 
 const slowDisk = (target: string, rest = 'at: 100ms, extra: 2s, for: 200ms'): string =>
   `{ action: slow-disk, target: ${target}, ${rest} }`;

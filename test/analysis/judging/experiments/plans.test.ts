@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { stepByStep } from './step-by-step.js';
+import { stepByStep } from './step-by-step.ts';
 
 const plan = (name: string): string => readFileSync(new URL(`plans/${name}.yaml`, import.meta.url), 'utf8');
 

@@ -1,18 +1,18 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { amountOf } from '../../../../src/analysis/judging/experiments/damage.js';
+import { amountOf } from '../../../../src/analysis/judging/experiments/damage.ts';
 import {
   ALL_SEEDS,
   runInvestigation,
   type Subset,
   withFaults,
-} from '../../../../src/analysis/judging/experiments/experiment-runner.js';
-import { type CompleteFindings, causesIn, investigate } from '../../../../src/analysis/judging/experiments/findings.js';
-import { parseScenario } from '../../../../src/index.js';
-import { runScenario } from '../../../../src/run/run.js';
-import type { RunSummary } from '../../../../src/run/summary/summary.js';
-import { SEEDS } from '../../../seeds.js';
+} from '../../../../src/analysis/judging/experiments/experiment-runner.ts';
+import { type CompleteFindings, causesIn, investigate } from '../../../../src/analysis/judging/experiments/findings.ts';
+import { parseScenario } from '../../../../src/index.ts';
+import { runScenario } from '../../../../src/run/run.ts';
+import type { RunSummary } from '../../../../src/run/summary/summary.ts';
+import { SEEDS } from '../../../seeds.ts';
 
 const RUNS = Number(process.env['ETCDSIM_TEST_RUNS'] ?? 3);
 

@@ -1,10 +1,10 @@
 /* Gets the step-by-step verdict on a plan, without first spending a budget on the full investigation. */
 
-import { runInvestigation, withFaults } from '../../../../src/analysis/judging/experiments/experiment-runner.js';
-import { DEFAULT_BUDGET, investigate } from '../../../../src/analysis/judging/experiments/findings.js';
-import { verdictOf } from '../../../../src/explain/verdict/verdict.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import { runInvestigation, withFaults } from '../../../../src/analysis/judging/experiments/experiment-runner.ts';
+import { DEFAULT_BUDGET, investigate } from '../../../../src/analysis/judging/experiments/findings.ts';
+import { verdictOf } from '../../../../src/explain/verdict/verdict.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 export function stepByStep(text: string, replication = 0, { testsRepairs = false } = {}) {
   const settings = resolved(text);

@@ -5,9 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { optionValues, Simulator } from '../../../../src/engine/index.js';
-import { type Eviction, FitnessState, type Preference } from '../../../../src/model/client/fitness/state.js';
-import { balancers, type PickResult, type PolicyEnv } from '../../../../src/model/client/index.js';
+import { optionValues, Simulator } from '../../../../src/engine/index.ts';
+import { type Eviction, FitnessState, type Preference } from '../../../../src/model/client/fitness/state.ts';
+import { balancers, type PickResult, type PolicyEnv } from '../../../../src/model/client/index.ts';
 
 type Place = string | string[];
 interface DecisionStep {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Simulator } from '../../../../src/engine/index.js';
-import type { Outcome } from '../../../../src/model/api/index.js';
-import { LeaderTracker } from '../../../../src/model/client/leader-tracker.js';
-import type { CallEnd, PolicyEnv } from '../../../../src/model/client/policy.js';
+import { Simulator } from '../../../../src/engine/index.ts';
+import type { Outcome } from '../../../../src/model/api/index.ts';
+import { LeaderTracker } from '../../../../src/model/client/leader-tracker.ts';
+import type { CallEnd, PolicyEnv } from '../../../../src/model/client/policy.ts';
 
 interface Question {
   readonly endpoint: string;

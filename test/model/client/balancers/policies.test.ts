@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { type RunResult, runScenario } from '../../../../src/run/index.js';
-import { parseScenario } from '../../../../src/scenario/index.js';
+import { type RunResult, runScenario } from '../../../../src/run/index.ts';
+import { parseScenario } from '../../../../src/scenario/index.ts';
 
 /*
  * Checks that each policy serves its purpose, by counting the requests that each member receives.

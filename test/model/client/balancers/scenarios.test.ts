@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { type RunResult, runScenario } from '../../../../src/run/index.js';
-import { parseScenario } from '../../../../src/scenario/index.js';
+import { type RunResult, runScenario } from '../../../../src/run/index.ts';
+import { parseScenario } from '../../../../src/scenario/index.ts';
 
 /*
  * Checks that the policies react to member faults as each built-in balancer scenario expects.

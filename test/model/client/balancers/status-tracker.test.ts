@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Simulator } from '../../../../src/engine/index.js';
-import type { Outcome } from '../../../../src/model/api/index.js';
-import type { CallEnd, PolicyEnv } from '../../../../src/model/client/policy.js';
-import { StatusTracker } from '../../../../src/model/client/status-tracker.js';
+import { Simulator } from '../../../../src/engine/index.ts';
+import type { Outcome } from '../../../../src/model/api/index.ts';
+import type { CallEnd, PolicyEnv } from '../../../../src/model/client/policy.ts';
+import { StatusTracker } from '../../../../src/model/client/status-tracker.ts';
 
 const SECOND_US = 1_000_000;
 

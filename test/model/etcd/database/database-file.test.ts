@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { KeyValue } from '../../../../src/model/api/index.js';
-import { DatabaseFile } from '../../../../src/model/etcd/database/database-file.js';
+import type { KeyValue } from '../../../../src/model/api/index.ts';
+import { DatabaseFile } from '../../../../src/model/etcd/database/database-file.ts';
 
 const MB = 1e6;
 

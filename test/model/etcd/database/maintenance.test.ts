@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { get, put, serializableGet, TestCluster } from '../cluster-fixture.js';
+import { get, put, serializableGet, TestCluster } from '../cluster-fixture.ts';
 
 const SECOND_US = 1_000_000;
 const PREFILL = { size: '100MB', keys: 75_000 };

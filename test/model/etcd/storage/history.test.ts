@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { KeyValue } from '../../../../src/model/api/index.js';
-import type { History } from '../../../../src/model/etcd/storage/history.js';
+import type { KeyValue } from '../../../../src/model/api/index.ts';
+import type { History } from '../../../../src/model/etcd/storage/history.ts';
 import {
   checkTxn,
   keyRange,
   MvccStore,
   SharedHistory,
   type StoreSnapshot,
-} from '../../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../../seeds.js';
-import { revisionOf, type Write, withRevisions, write } from './operations.js';
+} from '../../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
+import { revisionOf, type Write, withRevisions, write } from './operations.ts';
 
 type Command = Write | { readonly kind: 'compact'; readonly share: number } | { readonly kind: 'revoke' };
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { KeyIndex } from '../../../../src/model/etcd/storage/key-index.js';
-import { SEEDS, Sometimes } from '../../../seeds.js';
+import { KeyIndex } from '../../../../src/model/etcd/storage/key-index.ts';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
 
 const key = fc.integer({ min: 0, max: 2000 }).map((n) => `k${n}`);
 

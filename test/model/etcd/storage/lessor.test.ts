@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ETCD_ERRORS } from '../../../../src/model/api/index.js';
-import { Lessor, MvccStore } from '../../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../../seeds.js';
+import { ETCD_ERRORS } from '../../../../src/model/api/index.ts';
+import { Lessor, MvccStore } from '../../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
 
 const SEC = 1_000_000;
 const EXTEND_US = SEC;

@@ -6,9 +6,9 @@ import {
   type RangeRequest,
   type TxnOperation,
   type WatchEvent,
-} from '../../../../src/model/api/index.js';
-import { type Applied, compareHolds, type RangeResult } from '../../../../src/model/etcd/storage/index.js';
-import type { Write } from './operations.js';
+} from '../../../../src/model/api/index.ts';
+import { type Applied, compareHolds, type RangeResult } from '../../../../src/model/etcd/storage/index.ts';
+import type { Write } from './operations.ts';
 
 type State = ReadonlyMap<string, KeyValue>;
 

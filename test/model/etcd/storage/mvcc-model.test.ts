@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { keyValueBytes } from '../../../../src/model/api/index.js';
-import { checkTxn, keyRange, MvccStore } from '../../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../../seeds.js';
-import { ModelStore } from './model-store.js';
-import { range, revisionOf, type Write, withoutRevisions, withRevisions, write } from './operations.js';
+import { keyValueBytes } from '../../../../src/model/api/index.ts';
+import { checkTxn, keyRange, MvccStore } from '../../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
+import { ModelStore } from './model-store.ts';
+import { range, revisionOf, type Write, withoutRevisions, withRevisions, write } from './operations.ts';
 
 const step = fc.oneof(
   { weight: 6, arbitrary: write.map((request) => ({ kind: 'write' as const, request })) },

@@ -4,8 +4,8 @@ import {
   prefixRangeEnd,
   type ResponseHeader,
   type TxnOperation,
-} from '../../../../src/model/api/index.js';
-import { checkTxn, MvccStore, withHeader } from '../../../../src/model/etcd/storage/index.js';
+} from '../../../../src/model/api/index.ts';
+import { checkTxn, MvccStore, withHeader } from '../../../../src/model/etcd/storage/index.ts';
 
 const value = (text: string) => ({ text, sizeBytes: text.length });
 const put = (key: string, text = 'v') => ({ kind: 'put', key, value: value(text) }) as const;

@@ -7,7 +7,7 @@ import {
   type RangeRequest,
   type TxnOperation,
   type TxnRequest,
-} from '../../../../src/model/api/index.js';
+} from '../../../../src/model/api/index.ts';
 
 export type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 

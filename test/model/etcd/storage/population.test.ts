@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MvccStore, type RangeResult } from '../../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../../../seeds.js';
+import { MvccStore, type RangeResult } from '../../../../src/model/etcd/storage/index.ts';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
 
 const GROUPS = [
   { prefix: 'k', keys: 25, valueBytes: 7 },

@@ -1,8 +1,8 @@
-import type { ResponseHeader, WatchCreateRequest, WatchEvent, WatchResponse } from '../../../../src/model/api/index.js';
-import { ETCD_LIMITS } from '../../../../src/model/etcd/batch-limits.js';
-import { checkTxn, MvccStore, WatchHub } from '../../../../src/model/etcd/storage/index.js';
-import { inRange } from './model-store.js';
-import { type Write, withoutRevisions } from './operations.js';
+import type { ResponseHeader, WatchCreateRequest, WatchEvent, WatchResponse } from '../../../../src/model/api/index.ts';
+import { ETCD_LIMITS } from '../../../../src/model/etcd/batch-limits.ts';
+import { checkTxn, MvccStore, WatchHub } from '../../../../src/model/etcd/storage/index.ts';
+import { inRange } from './model-store.ts';
+import { type Write, withoutRevisions } from './operations.ts';
 
 export interface Watch {
   readonly streamId: number;

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SEEDS, Sometimes } from '../../../seeds.js';
-import { key, keys, revisionOf, revisionShare, write } from './operations.js';
-import { WatchedStore } from './watch-client.js';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
+import { key, keys, revisionOf, revisionShare, write } from './operations.ts';
+import { WatchedStore } from './watch-client.ts';
 
 const put = (key: string, text = 'v') => ({ kind: 'put', key, value: { text, sizeBytes: text.length } }) as const;
 const revisionsOf = (events: readonly { readonly kv: { readonly modRevision: number } }[]) =>

@@ -1,13 +1,13 @@
-import type { Claim } from './claim.js';
-import { electionClaims } from './elections.js';
-import { membershipClaims } from './membership.js';
-import { paperClaims } from './paper.js';
-import { readClaims } from './reads.js';
-import { replicationClaims } from './replication.js';
-import { roleClaims } from './roles.js';
-import { snapshotClaims } from './snapshots.js';
-import { storageClaims } from './storage.js';
-import { transferClaims } from './transfer.js';
+import type { Claim } from './claim.ts';
+import { electionClaims } from './elections.ts';
+import { membershipClaims } from './membership.ts';
+import { paperClaims } from './paper.ts';
+import { readClaims } from './reads.ts';
+import { replicationClaims } from './replication.ts';
+import { roleClaims } from './roles.ts';
+import { snapshotClaims } from './snapshots.ts';
+import { storageClaims } from './storage.ts';
+import { transferClaims } from './transfer.ts';
 
 /** All claims, grouped by subject. Each seeded bug is checked against them. */
 export const allClaims: Readonly<Record<string, readonly Claim[]>> = {

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { ConfChangeV2, Entry } from '../../../../src/model/raft/types.js';
-import { Network } from '../network.js';
-import { entriesOf, id, ofType, TestNode } from '../test-node.js';
-import { type Claim, claimRows } from './claim.js';
+import type { ConfChangeV2, Entry } from '../../../../src/model/raft/types.ts';
+import { Network } from '../network.ts';
+import { entriesOf, id, ofType, TestNode } from '../test-node.ts';
+import { type Claim, claimRows } from './claim.ts';
 
 /** Claims about voting and campaigning. Inputs and expected values follow the tests of etcd-io/raft. */
 export const electionClaims: readonly Claim[] = [

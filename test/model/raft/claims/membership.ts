@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import type { ConfChangeSingle, ConfChangeTransition, ConfChangeV2 } from '../../../../src/model/raft/types.js';
-import { Network } from '../network.js';
-import { entriesOf, id, ids, ofType, TestNode } from '../test-node.js';
-import { type Claim, claimRows } from './claim.js';
-import { confChangeEntry } from './elections.js';
+import type { ConfChangeSingle, ConfChangeTransition, ConfChangeV2 } from '../../../../src/model/raft/types.ts';
+import { Network } from '../network.ts';
+import { entriesOf, id, ids, ofType, TestNode } from '../test-node.ts';
+import { type Claim, claimRows } from './claim.ts';
+import { confChangeEntry } from './elections.ts';
 
 /** Claims about membership changes (Raft paper §6, thesis §4). Expected values follow the tests of etcd-io/raft. */
 export const membershipClaims: readonly Claim[] = [

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { Message } from '../../../../src/model/raft/types.js';
-import { Network } from '../network.js';
-import { entriesOf, id, ids, indexesOf, ofType, TestNode, termsOf } from '../test-node.js';
-import type { Claim } from './claim.js';
+import type { Message } from '../../../../src/model/raft/types.ts';
+import { Network } from '../network.ts';
+import { entriesOf, id, ids, indexesOf, ofType, TestNode, termsOf } from '../test-node.ts';
+import type { Claim } from './claim.ts';
 
 /**
  * One claim per statement in the Raft paper, named with its section. Inputs and expected values follow the paper

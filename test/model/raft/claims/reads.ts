@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { Network } from '../network.js';
-import { ofType, TestNode } from '../test-node.js';
-import { type Claim, claimRows } from './claim.js';
+import { Network } from '../network.ts';
+import { ofType, TestNode } from '../test-node.ts';
+import { type Claim, claimRows } from './claim.ts';
 
 /** Claims about ReadIndex (Raft thesis §6.4). Expected values follow the tests of etcd-io/raft. */
 export const readClaims: readonly Claim[] = [

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import type { Message } from '../../../../src/model/raft/types.js';
-import { entriesOf, id, message, ofType, type Start, TestNode } from '../test-node.js';
-import { type Claim, claimRows } from './claim.js';
+import type { Message } from '../../../../src/model/raft/types.ts';
+import { entriesOf, id, message, ofType, type Start, TestNode } from '../test-node.ts';
+import { type Claim, claimRows } from './claim.ts';
 
 /**
  * Claims about how entries are sent, accepted, rejected, acknowledged and committed. Expected values follow the tests

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { entriesOf, id, ofType, snapshotAt, TestNode } from '../test-node.js';
-import { type Claim, claimRows } from './claim.js';
+import { entriesOf, id, ofType, snapshotAt, TestNode } from '../test-node.ts';
+import { type Claim, claimRows } from './claim.ts';
 
 /**
  * Claims about the state that a member resets when its role or term changes, or when it hears from its leader. Expected

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { Network } from '../network.js';
-import { id, ofType, snapshotAt, TestNode } from '../test-node.js';
-import { type Claim, claimRows } from './claim.js';
+import { Network } from '../network.ts';
+import { id, ofType, snapshotAt, TestNode } from '../test-node.ts';
+import { type Claim, claimRows } from './claim.ts';
 
 /** Claims about sending and restoring snapshots (Raft paper §7). Expected values follow the tests of etcd-io/raft. */
 export const snapshotClaims: readonly Claim[] = [

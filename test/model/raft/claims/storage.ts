@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { APPEND_THREAD, APPLY_THREAD, type Message } from '../../../../src/model/raft/types.js';
-import { entriesOf, ofType, snapshotAt, TestNode } from '../test-node.js';
-import type { Claim } from './claim.js';
+import { APPEND_THREAD, APPLY_THREAD, type Message } from '../../../../src/model/raft/types.ts';
+import { entriesOf, ofType, snapshotAt, TestNode } from '../test-node.ts';
+import type { Claim } from './claim.ts';
 
 /**
  * Claims about which steps wait for synchronous or asynchronous storage writes. They follow design.md of etcd-io/raft.

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { Message, RaftConfig, RaftState } from '../../../../src/model/raft/types.js';
-import { Network } from '../network.js';
-import { id, ofType, TestNode } from '../test-node.js';
-import type { Claim } from './claim.js';
+import type { Message, RaftConfig, RaftState } from '../../../../src/model/raft/types.ts';
+import { Network } from '../network.ts';
+import { id, ofType, TestNode } from '../test-node.ts';
+import type { Claim } from './claim.ts';
 
 /** Claims about leadership transfer (Raft thesis §3.10). Expected values follow the tests of etcd-io/raft. */
 export const transferClaims: readonly Claim[] = [

@@ -1,6 +1,6 @@
-import type { ConfChangeSingle, ConfChangeType, MemberId } from '../../../../src/model/raft/types.js';
-import { quoteData } from '../describe.js';
-import { type Argument, type Directive, ScriptError } from './script.js';
+import type { ConfChangeSingle, ConfChangeType, MemberId } from '../../../../src/model/raft/types.ts';
+import { quoteData } from '../describe.ts';
+import { type Argument, type Directive, ScriptError } from './script.ts';
 
 /** An error that ends a command and becomes part of its output, as in etcd's harness. */
 export class CommandError extends Error {}

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeMismatch, rewriteScript, runScript } from './runner.js';
-import { linesOf, ScriptError } from './script.js';
+import { describeMismatch, rewriteScript, runScript } from './runner.ts';
+import { linesOf, ScriptError } from './script.ts';
 
 const USAGE = `usage: npm run conformance -- [--rewrite] FILE|DIR...
   runs data-driven raft scripts; of a folder all .txt files below it

@@ -1,9 +1,9 @@
-import { enterJoint, leaveJoint, type Membership, simple } from '../../../../src/model/raft/confchange/changer.js';
-import { describeConfiguration, EMPTY_CONFIGURATION } from '../../../../src/model/raft/tracker/configuration.js';
-import { Inflights } from '../../../../src/model/raft/tracker/inflights.js';
-import { CommandError, isOn, parseChanges } from './arguments.js';
-import type { Environment } from './runner.js';
-import type { Directive } from './script.js';
+import { enterJoint, leaveJoint, type Membership, simple } from '../../../../src/model/raft/confchange/changer.ts';
+import { describeConfiguration, EMPTY_CONFIGURATION } from '../../../../src/model/raft/tracker/configuration.ts';
+import { Inflights } from '../../../../src/model/raft/tracker/inflights.ts';
+import { CommandError, isOn, parseChanges } from './arguments.ts';
+import type { Environment } from './runner.ts';
+import type { Directive } from './script.ts';
 
 /** Runs one membership change per case, starting from an empty configuration. Each case adds one log entry. */
 export class ConfChangeEnvironment implements Environment {

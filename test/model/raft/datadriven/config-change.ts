@@ -1,4 +1,4 @@
-import type { RaftConfig } from '../../../../src/model/raft/types.js';
+import type { RaftConfig } from '../../../../src/model/raft/types.ts';
 
 /** Derives a node's settings from the settings that a script specifies. */
 export type ConfigChange = (config: RaftConfig) => RaftConfig;

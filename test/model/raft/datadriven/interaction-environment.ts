@@ -1,7 +1,7 @@
-import { defaultRaftConfig } from '../../../../src/model/raft/config.js';
-import { MemoryStorage } from '../../../../src/model/raft/memory-storage.js';
-import { newMessage } from '../../../../src/model/raft/message.js';
-import { isVoter } from '../../../../src/model/raft/quorum/joint.js';
+import { defaultRaftConfig } from '../../../../src/model/raft/config.ts';
+import { MemoryStorage } from '../../../../src/model/raft/memory-storage.ts';
+import { newMessage } from '../../../../src/model/raft/message.ts';
+import { isVoter } from '../../../../src/model/raft/quorum/joint.ts';
 import {
   type ConfChangeTransition,
   isStorageThread,
@@ -10,8 +10,8 @@ import {
   type MessageType,
   type RaftConfig,
   type Snapshot,
-} from '../../../../src/model/raft/types.js';
-import { describeEntry, describeMessage, describeReady } from '../describe.js';
+} from '../../../../src/model/raft/types.ts';
+import { describeEntry, describeMessage, describeReady } from '../describe.ts';
 import {
   CommandError,
   firstValueOf,
@@ -24,12 +24,12 @@ import {
   toMemberId,
   toNumber,
   valuesOf,
-} from './arguments.js';
-import type { ConfigChange } from './config-change.js';
-import { InteractionNode } from './interaction-node.js';
-import { Output, parseLevel } from './output.js';
-import type { Environment } from './runner.js';
-import { type Directive, ScriptError } from './script.js';
+} from './arguments.ts';
+import type { ConfigChange } from './config-change.ts';
+import { InteractionNode } from './interaction-node.ts';
+import { Output, parseLevel } from './output.ts';
+import type { Environment } from './runner.ts';
+import { type Directive, ScriptError } from './script.ts';
 
 const MESSAGE_TYPES: ReadonlySet<string> = new Set<MessageType>([
   'MsgHup',

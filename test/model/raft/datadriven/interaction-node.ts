@@ -1,5 +1,5 @@
-import type { MemoryStorage } from '../../../../src/model/raft/memory-storage.js';
-import { RawNode } from '../../../../src/model/raft/raw-node.js';
+import type { MemoryStorage } from '../../../../src/model/raft/memory-storage.ts';
+import { RawNode } from '../../../../src/model/raft/raw-node.ts';
 import type {
   ConfState,
   Entry,
@@ -8,8 +8,8 @@ import type {
   RaftConfig,
   Snapshot,
   Storage,
-} from '../../../../src/model/raft/types.js';
-import { CommandError } from './arguments.js';
+} from '../../../../src/model/raft/types.ts';
+import { CommandError } from './arguments.ts';
 
 /**
  * One node of the interaction environment: RawNode, storage, and a state machine that concatenates the data and takes

@@ -1,4 +1,4 @@
-import { runConformance } from './command.js';
+import { runConformance } from './command.ts';
 
 process.exitCode = runConformance(process.argv.slice(2), {
   out: (line) => console.log(line),

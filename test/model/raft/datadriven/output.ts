@@ -1,4 +1,4 @@
-import type { LogLevel } from '../../../../src/model/raft/types.js';
+import type { LogLevel } from '../../../../src/model/raft/types.ts';
 
 const LEVELS = ['DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'NONE'] as const;
 export type OutputLevel = (typeof LEVELS)[number];

@@ -1,8 +1,8 @@
-import { type JointVoters, jointCommitted, jointIds, jointVote } from '../../../../src/model/raft/quorum/joint.js';
-import { hex, type MemberId } from '../../../../src/model/raft/types.js';
-import { toMemberId, toNumber, valuesOf } from './arguments.js';
-import type { Environment } from './runner.js';
-import { type Directive, ScriptError } from './script.js';
+import { type JointVoters, jointCommitted, jointIds, jointVote } from '../../../../src/model/raft/quorum/joint.ts';
+import { hex, type MemberId } from '../../../../src/model/raft/types.ts';
+import { toMemberId, toNumber, valuesOf } from './arguments.ts';
+import type { Environment } from './runner.ts';
+import { type Directive, ScriptError } from './script.ts';
 
 /** Runs quorum arithmetic: `committed` and `vote` over one or two halves. */
 export class QuorumEnvironment implements Environment {

@@ -1,8 +1,8 @@
-import { ConfChangeEnvironment } from './confchange-environment.js';
-import { type ConfigChange, evolveConfig } from './config-change.js';
-import { InteractionEnvironment } from './interaction-environment.js';
-import { QuorumEnvironment } from './quorum-environment.js';
-import { type Directive, formatExpected, linesOf, parseScript, ScriptError } from './script.js';
+import { ConfChangeEnvironment } from './confchange-environment.ts';
+import { type ConfigChange, evolveConfig } from './config-change.ts';
+import { InteractionEnvironment } from './interaction-environment.ts';
+import { QuorumEnvironment } from './quorum-environment.ts';
+import { type Directive, formatExpected, linesOf, parseScript, ScriptError } from './script.ts';
 
 /** Runs the cases of one script in order, and keeps state between them. */
 export interface Environment {

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { KeyValue } from '../../../../src/model/api/index.js';
-import { CachedObjects } from '../../../../src/model/workload/apiserver/cached-objects.js';
-import { SEEDS } from '../../../seeds.js';
+import type { KeyValue } from '../../../../src/model/api/index.ts';
+import { CachedObjects } from '../../../../src/model/workload/apiserver/cached-objects.ts';
+import { SEEDS } from '../../../seeds.ts';
 
 const KEYS = [...'abcdefgh'];
 const step = fc.tuple(fc.constantFrom('list', 'set', 'delete', 'get'), fc.subarray(KEYS, { maxLength: 3 }));

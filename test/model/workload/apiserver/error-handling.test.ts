@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Simulator, sleep, spawn } from '../../../../src/engine/index.js';
+import { Simulator, sleep, spawn } from '../../../../src/engine/index.ts';
 import {
   ERROR_HANDLING,
   type FallibleRequest,
   Passes,
   RequestFailed,
-} from '../../../../src/model/workload/apiserver/error-handling.js';
+} from '../../../../src/model/workload/apiserver/error-handling.ts';
 
 /** Runs passes of two 5.1 s steps. The first step fails `failures` times. @returns the events with their times in seconds */
 function timeline(name: keyof typeof ERROR_HANDLING, request: FallibleRequest, failures: number) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Process, Simulator, sleep, spawn } from '../../../../src/engine/index.js';
-import { EventLeases } from '../../../../src/model/workload/apiserver/event-leases.js';
+import { type Process, Simulator, sleep, spawn } from '../../../../src/engine/index.ts';
+import { EventLeases } from '../../../../src/model/workload/apiserver/event-leases.ts';
 
 test('events share a lease for up to one minute or 1,000 events', () => {
   const simulator = new Simulator(1);

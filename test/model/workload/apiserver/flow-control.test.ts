@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { Simulator, spawn } from '../../../../src/engine/index.js';
-import { retryAfterUs } from '../../../../src/model/workload/apiserver/api-watch.js';
-import { FlowControl, type PriorityLevel } from '../../../../src/model/workload/apiserver/flow-control.js';
-import type { ProcessCpu } from '../../../../src/model/workload/apiserver/process-cpu.js';
-import { Restarts } from '../../../../src/model/workload/apiserver/restarts.js';
-import { Seats } from '../../../../src/model/workload/apiserver/seats.js';
+import { Simulator, spawn } from '../../../../src/engine/index.ts';
+import { retryAfterUs } from '../../../../src/model/workload/apiserver/api-watch.ts';
+import { FlowControl, type PriorityLevel } from '../../../../src/model/workload/apiserver/flow-control.ts';
+import type { ProcessCpu } from '../../../../src/model/workload/apiserver/process-cpu.ts';
+import { Restarts } from '../../../../src/model/workload/apiserver/restarts.ts';
+import { Seats } from '../../../../src/model/workload/apiserver/seats.ts';
 
 describe('flow control seats', () => {
   it('are assigned in arrival order, skipping requests that have timed out', () => {

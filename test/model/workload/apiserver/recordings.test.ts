@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ChainSteps, ProgramSteps, RecordedStep } from '../../../../src/model/workload/apiserver/recording.js';
-import { KUBERNETES_RELEASES, type Release } from '../../../../src/model/workload/apiserver/release.js';
-import { BURSTS, CPU, TIMER_RANGES, TIMERS_US } from '../../../../src/model/workload/apiserver/timing.js';
+import type { ChainSteps, ProgramSteps, RecordedStep } from '../../../../src/model/workload/apiserver/recording.ts';
+import { KUBERNETES_RELEASES, type Release } from '../../../../src/model/workload/apiserver/release.ts';
+import { BURSTS, CPU, TIMER_RANGES, TIMERS_US } from '../../../../src/model/workload/apiserver/timing.ts';
 
 /* Validates the recordings, because the compiler cannot check their steps. */
 

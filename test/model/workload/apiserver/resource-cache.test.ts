@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { KeyValue } from '../../../../src/model/api/index.js';
-import { ResourceCache } from '../../../../src/model/workload/apiserver/resource-cache.js';
+import type { KeyValue } from '../../../../src/model/api/index.ts';
+import { ResourceCache } from '../../../../src/model/workload/apiserver/resource-cache.ts';
 
 const object = (key: string, modRevision: number): KeyValue => ({
   key,

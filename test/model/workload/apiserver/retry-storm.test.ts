@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RetryStorm } from '../../../../src/model/workload/apiserver/retry-storm.js';
+import { RetryStorm } from '../../../../src/model/workload/apiserver/retry-storm.ts';
 
 /** Rejects a watch repeatedly, each time `eachUs` after it was sent. */
 function refuse(storm: RetryStorm, { fromUs = 0, forUs, eachUs }: { fromUs?: number; forUs: number; eachUs: number }) {

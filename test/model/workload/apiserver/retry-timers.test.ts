@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { optionValues, Simulator, sleep, spawn } from '../../../../src/engine/index.js';
-import { CLIENT_ERRORS, type Outcome } from '../../../../src/model/api/index.js';
-import { ApiClient } from '../../../../src/model/workload/apiserver/api-client.js';
-import { Health } from '../../../../src/model/workload/apiserver/health.js';
-import { ELECTION_OPTIONS, LeaderElector } from '../../../../src/model/workload/apiserver/leader-elector.js';
-import { KUBERNETES_RELEASES } from '../../../../src/model/workload/apiserver/release.js';
-import { newTally } from '../../../../src/model/workload/apiserver/tally.js';
+import { optionValues, Simulator, sleep, spawn } from '../../../../src/engine/index.ts';
+import { CLIENT_ERRORS, type Outcome } from '../../../../src/model/api/index.ts';
+import { ApiClient } from '../../../../src/model/workload/apiserver/api-client.ts';
+import { Health } from '../../../../src/model/workload/apiserver/health.ts';
+import { ELECTION_OPTIONS, LeaderElector } from '../../../../src/model/workload/apiserver/leader-elector.ts';
+import { KUBERNETES_RELEASES } from '../../../../src/model/workload/apiserver/release.ts';
+import { newTally } from '../../../../src/model/workload/apiserver/tally.ts';
 
 test.each([
   ['1.20', [0, 5, 9]],

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { optionValues } from '../../../../src/engine/index.js';
-import { churnCycleUs } from '../../../../src/model/workload/kubernetes/churn-phase.js';
-import { OPTIONS } from '../../../../src/model/workload/kubernetes/options.js';
-import { runCluster } from './run-cluster.js';
+import { optionValues } from '../../../../src/engine/index.ts';
+import { churnCycleUs } from '../../../../src/model/workload/kubernetes/churn-phase.ts';
+import { OPTIONS } from '../../../../src/model/workload/kubernetes/options.ts';
+import { runCluster } from './run-cluster.ts';
 
 test.each([
   [{}, undefined],

@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import type { Request } from '../../../../src/model/api/index.js';
-import type { Operation } from '../../../../src/model/client/index.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import type { Request } from '../../../../src/model/api/index.ts';
+import type { Operation } from '../../../../src/model/client/index.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 const CLUSTER = `
 name: cluster

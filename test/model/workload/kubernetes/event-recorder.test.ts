@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EventCorrelator } from '../../../../src/model/workload/kubernetes/event-recorder.js';
+import { EventCorrelator } from '../../../../src/model/workload/kubernetes/event-recorder.ts';
 
 /** Sends `count` simultaneous events with the same reason and object, and returns how each was handled. */
 function send(correlator: EventCorrelator, count: number, nowUs = 0, about = 'web'): string[] {

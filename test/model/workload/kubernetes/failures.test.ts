@@ -1,11 +1,11 @@
 // @module-tag long
 import { mean } from 'd3-array';
 import { describe, expect, it } from 'vitest';
-import { Observations } from '../../../../src/model/observations.js';
-import type { ApiCallEvent } from '../../../../src/model/workload/index.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { parseScenario } from '../../../../src/scenario/index.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import { Observations } from '../../../../src/model/observations.ts';
+import type { ApiCallEvent } from '../../../../src/model/workload/index.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { parseScenario } from '../../../../src/scenario/index.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 const STACKED = 'leader: m2, topology: stacked, apiservers: 3';
 

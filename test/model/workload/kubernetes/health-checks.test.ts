@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { runCluster } from './run-cluster.js';
+import { runCluster } from './run-cluster.ts';
 
 const oneMember = (apiservers: number) => ({ members: 1, topology: 'external', apiservers });
 

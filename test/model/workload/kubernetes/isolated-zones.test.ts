@@ -1,8 +1,8 @@
 /* Tests what a partition does to the traffic between kubelets, users and API servers. Each zone has four of the twelve nodes. */
 
 import { expect, test } from 'vitest';
-import { emptyFolder, inFolder, invoke } from '../../../cli/invoke.js';
-import { runCluster } from './run-cluster.js';
+import { emptyFolder, inFolder, invoke } from '../../../cli/invoke.ts';
+import { runCluster } from './run-cluster.ts';
 
 const ZONES = { zones: { rtt: '2ms', spread: ['a', 'b', 'c'] } };
 const STACKED = { leader: 'm1', topology: 'stacked', apiservers: 3 };

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { OPTIONS } from '../../../../src/model/workload/kubernetes/options.js';
-import { runCluster } from './run-cluster.js';
+import { OPTIONS } from '../../../../src/model/workload/kubernetes/options.ts';
+import { runCluster } from './run-cluster.ts';
 
 /** What a count needs besides the defaults to have any effect. */
 const NEEDS: Record<string, object> = { replicas: { deployments: 1 }, 'probe.objects': { probe: { updates: '1/s' } } };

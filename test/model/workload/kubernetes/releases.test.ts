@@ -1,10 +1,10 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { ApiObject } from '../../../../src/model/workload/apiserver/api-call.js';
-import type { JobState, PodState } from '../../../../src/model/workload/kubernetes/object-state.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import type { ApiObject } from '../../../../src/model/workload/apiserver/api-call.ts';
+import type { JobState, PodState } from '../../../../src/model/workload/kubernetes/object-state.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 /* Differences between Kubernetes releases that etcd or an operator can observe. */
 

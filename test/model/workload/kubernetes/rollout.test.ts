@@ -1,7 +1,7 @@
 /* The main results of the workload `kubernetes` in one short run. cluster.test.ts has the slower cases. */
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import { runScenario } from '../../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 const CLUSTER = `
 name: cluster

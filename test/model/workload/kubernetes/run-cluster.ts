@@ -1,8 +1,8 @@
-import { Observations } from '../../../../src/model/observations.js';
-import type { ApiCallEvent } from '../../../../src/model/workload/index.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { resultWarnings } from '../../../../src/run/measuring/result-warnings.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import { Observations } from '../../../../src/model/observations.ts';
+import type { ApiCallEvent } from '../../../../src/model/workload/index.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { resultWarnings } from '../../../../src/run/measuring/result-warnings.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 type Call = Extract<ApiCallEvent, { kind: 'api-call-sent' }> & { endUs?: number; failure?: string | undefined };
 

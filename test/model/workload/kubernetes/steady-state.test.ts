@@ -1,10 +1,10 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { latencyQuantilesOf } from '../../../../src/run/impact/baseline.js';
-import { RequestLog, type SeenRequest } from '../../../../src/run/impact/request-log.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { RequestTracker } from '../../../../src/run/measuring/request-tracker.js';
-import { OPTIONS, resolved } from '../../../run/scenarios.js';
+import { latencyQuantilesOf } from '../../../../src/run/impact/baseline.ts';
+import { RequestLog, type SeenRequest } from '../../../../src/run/impact/request-log.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { RequestTracker } from '../../../../src/run/measuring/request-tracker.ts';
+import { OPTIONS, resolved } from '../../../run/scenarios.ts';
 
 const CLUSTER = `
 name: cluster

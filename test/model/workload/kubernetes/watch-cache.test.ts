@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseScenario, runScenario } from '../../../../src/index.js';
+import { parseScenario, runScenario } from '../../../../src/index.ts';
 
 const parsed = (scenario: object) =>
   parseScenario(JSON.stringify({ name: 'watch-cache', stop: { after: '90s' }, ...scenario }));

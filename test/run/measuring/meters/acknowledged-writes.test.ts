@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../../../src/model/client/index.js';
-import type { Member } from '../../../../src/model/etcd/index.js';
-import { MvccStore } from '../../../../src/model/etcd/storage/index.js';
-import { AcknowledgedWrites } from '../../../../src/run/measuring/meters/acknowledged-writes.js';
+import type { Operation } from '../../../../src/model/client/index.ts';
+import type { Member } from '../../../../src/model/etcd/index.ts';
+import { MvccStore } from '../../../../src/model/etcd/storage/index.ts';
+import { AcknowledgedWrites } from '../../../../src/run/measuring/meters/acknowledged-writes.ts';
 
 const put = (store: MvccStore, key: string): number => {
   store.apply({ kind: 'put', key, value: { text: 'x', sizeBytes: 1 } });

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../../../src/run/index.js';
-import { OPTIONS, PUTS, resolved } from '../../scenarios.js';
+import { runScenario } from '../../../../src/run/index.ts';
+import { OPTIONS, PUTS, resolved } from '../../scenarios.ts';
 
 const LATER = {
   'client.request-timeout': '1s',

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sum } from 'd3-array';
 import { beforeAll, expect, test } from 'vitest';
-import { parseScenario, runScenario, type Settings } from '../../../../src/index.js';
-import { emptyFolder, invoke } from '../../../cli/invoke.js';
+import { parseScenario, runScenario, type Settings } from '../../../../src/index.ts';
+import { emptyFolder, invoke } from '../../../cli/invoke.ts';
 
 const TEXT = readFileSync(new URL('../../../../scenarios/control-plane-start.yaml', import.meta.url), 'utf8');
 const PARTS = ['client', 'forwarding', 'replication', 'disk', 'cpu', 'waiting', 'control_plane'] as const;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseScenario, runScenario } from '../../../../src/index.js';
+import { parseScenario, runScenario } from '../../../../src/index.ts';
 
 const VALUE_BYTES = 100_000;
 const PUTS = 30;

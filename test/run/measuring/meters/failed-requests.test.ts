@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RunResult } from '../../../../src/run/result.js';
-import { invoke } from '../../../cli/invoke.js';
+import type { RunResult } from '../../../../src/run/result.ts';
+import { invoke } from '../../../cli/invoke.ts';
 
 async function run(settings: Readonly<Record<string, string>>, ...more: readonly string[]) {
   const set = Object.entries(settings).flatMap(([path, value]) => ['--set', `${path}=${value}`]);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { keyMetricsOf } from '../../../../src/explain/verdict/key-metrics.js';
-import { Observations } from '../../../../src/model/observations.js';
-import { runScenario } from '../../../../src/run/index.js';
-import { leaderChangesSinceStart } from '../../../../src/run/measuring/meters/leader-changes.js';
-import { resultWarnings } from '../../../../src/run/measuring/result-warnings.js';
-import { invokeOn } from '../../../cli/invoke-scenario.js';
-import { OPTIONS, PUTS, resolved } from '../../scenarios.js';
+import { keyMetricsOf } from '../../../../src/explain/verdict/key-metrics.ts';
+import { Observations } from '../../../../src/model/observations.ts';
+import { runScenario } from '../../../../src/run/index.ts';
+import { leaderChangesSinceStart } from '../../../../src/run/measuring/meters/leader-changes.ts';
+import { resultWarnings } from '../../../../src/run/measuring/result-warnings.ts';
+import { invokeOn } from '../../../cli/invoke-scenario.ts';
+import { OPTIONS, PUTS, resolved } from '../../scenarios.ts';
 
 /** m1 loses its leadership while Kubernetes prepares its pods. */
 const SLOW_LEADER = `

@@ -3,9 +3,9 @@
 
 import { range } from 'd3-array';
 import { expect, test } from 'vitest';
-import { runScenario } from '../../../../src/run/index.js';
-import { invokeOn } from '../../../cli/invoke-scenario.js';
-import { OPTIONS, resolved } from '../../scenarios.js';
+import { runScenario } from '../../../../src/run/index.ts';
+import { invokeOn } from '../../../cli/invoke-scenario.ts';
+import { OPTIONS, resolved } from '../../scenarios.ts';
 
 const WRITER = `
 name: writer

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { invoke } from '../../../cli/invoke.js';
+import { invoke } from '../../../cli/invoke.ts';
 
 const LOAD = [
   ...['--set', 'workload={kind: open-loop, operations: {put: 1, lget: 1}, rate: 40/s, timeout: 2s}'],

@@ -1,10 +1,10 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { balancers } from '../../../../src/model/client/balancers/index.js';
-import { roundRobin } from '../../../../src/model/client/balancers/round-robin.js';
-import type { PickerPolicy } from '../../../../src/model/client/index.js';
-import { checkPolicy, RULE_IDS } from '../../../../src/tools/check/contract/suite.js';
-import { contractOf } from './contract.js';
+import { balancers } from '../../../../src/model/client/balancers/index.ts';
+import { roundRobin } from '../../../../src/model/client/balancers/round-robin.ts';
+import type { PickerPolicy } from '../../../../src/model/client/index.ts';
+import { checkPolicy, RULE_IDS } from '../../../../src/tools/check/contract/suite.ts';
+import { contractOf } from './contract.ts';
 
 describe.each(balancers.map((policy) => [policy.name, policy] as const))('the balancer %s', (_name, policy) => {
   contractOf(policy);

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { emptyFolder, inFolder, inShell, invoke } from '../../../cli/invoke.js';
-import { imported, importing } from '../imported.js';
+import { emptyFolder, inFolder, inShell, invoke } from '../../../cli/invoke.ts';
+import { imported, importing } from '../imported.ts';
 
 const CASES = fileURLToPath(new URL('cases', import.meta.url));
 const textOf = (name: string): string => readFileSync(join(CASES, name), 'utf8');

@@ -1,4 +1,4 @@
-import type { Given, Recorded, RecordedMember } from './oracle.js';
+import type { Given, Recorded, RecordedMember } from './oracle.ts';
 
 /** A log line from a real member. */
 export interface Line {

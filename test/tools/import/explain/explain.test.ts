@@ -2,15 +2,15 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { DIRECT_CAUSES, RESIDUAL_CAUSES } from '../../../../src/tools/import/explain/causes/index.js';
-import { explain, type MetricsDiagnosis } from '../../../../src/tools/import/explain/explain.js';
-import { explanationText } from '../../../../src/tools/import/explain/text.js';
-import { measuredMembers } from '../../../../src/tools/import/members.js';
-import type { ParsedInput } from '../../../../src/tools/import/parsed-input.js';
-import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
-import { measured } from '../../../measurements.js';
-import { page } from '../pages.js';
-import { scrapesOf } from '../simulated-scrapes.js';
+import { DIRECT_CAUSES, RESIDUAL_CAUSES } from '../../../../src/tools/import/explain/causes/index.ts';
+import { explain, type MetricsDiagnosis } from '../../../../src/tools/import/explain/explain.ts';
+import { explanationText } from '../../../../src/tools/import/explain/text.ts';
+import { measuredMembers } from '../../../../src/tools/import/members.ts';
+import type { ParsedInput } from '../../../../src/tools/import/parsed-input.ts';
+import { readFiles, readText } from '../../../../src/tools/import/sources/files.ts';
+import { measured } from '../../../measurements.ts';
+import { page } from '../pages.ts';
+import { scrapesOf } from '../simulated-scrapes.ts';
 
 const named = (explanation: MetricsDiagnosis): string =>
   explanation.kind === 'found' ? explanation.findings[0].name : explanation.kind;

@@ -1,7 +1,7 @@
 /* A member that exits because of its file system. etcd's words for that are those for damaged data. */
 
 import { expect, test } from 'vitest';
-import { importing } from '../imported.js';
+import { importing } from '../imported.ts';
 
 type Line = readonly [level: string, msg: string, error?: string];
 

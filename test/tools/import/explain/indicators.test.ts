@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { stallOf } from '../../../../src/tools/import/explain/indicators.js';
+import { stallOf } from '../../../../src/tools/import/explain/indicators.ts';
 
 const buckets = (counts: Readonly<Record<number, number>>) =>
   Object.entries(counts).map(([ms, cumulativeCount]) => ({ upToUs: Number(ms) * 1000, cumulativeCount }));

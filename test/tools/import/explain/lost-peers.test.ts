@@ -4,8 +4,8 @@
  */
 
 import { expect, test } from 'vitest';
-import { diagnose } from '../../../../src/tools/import/explain/diagnosis.js';
-import { imported } from '../imported.js';
+import { diagnose } from '../../../../src/tools/import/explain/diagnosis.ts';
+import { imported } from '../imported.ts';
 
 const CONFIGURED = `raft: a1a1 switched to configuration voters=(${0xa1a1} ${0xb2b2} ${0xc3c3})`;
 const ELECTED = 'raft: raft.node: a1a1 elected leader a1a1 at term 7';

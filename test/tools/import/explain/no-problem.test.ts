@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { findingsText } from '../../../../src/tools/import/explain/presentation.js';
-import { findingsIn } from '../../../../src/tools/import/imported.js';
-import { readText } from '../../../../src/tools/import/sources/files.js';
-import { SEEDS } from '../../../seeds.js';
-import { wholeLogs } from './excerpts.js';
-import { recordedIn } from './oracle.js';
+import { findingsText } from '../../../../src/tools/import/explain/presentation.ts';
+import { findingsIn } from '../../../../src/tools/import/imported.ts';
+import { readText } from '../../../../src/tools/import/sources/files.ts';
+import { SEEDS } from '../../../seeds.ts';
+import { wholeLogs } from './excerpts.ts';
+import { recordedIn } from './oracle.ts';
 
 /* A single bad value in the output of a healthy real cluster must prevent the diagnosis "no problem". */
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
-import type { Diagnosis } from '../../../../src/tools/import/explain/diagnosis.js';
-import type { Finding } from '../../../../src/tools/import/explain/finding.js';
+import type { Diagnosis } from '../../../../src/tools/import/explain/diagnosis.ts';
+import type { Finding } from '../../../../src/tools/import/explain/finding.ts';
 
 /** What scripts/record-incidents.mjs has injected into a real cluster, and what the members logged. */
 export interface Recorded {

@@ -1,12 +1,12 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import { Streams } from '../../../../src/engine/index.js';
-import { diagnose } from '../../../../src/tools/import/explain/diagnosis.js';
-import { findingsIn } from '../../../../src/tools/import/imported.js';
-import { readText } from '../../../../src/tools/import/sources/files.js';
-import { SEEDS } from '../../../seeds.js';
-import { excerptOf, linesOf, type Paste, singleLogs, wholeLogs } from './excerpts.js';
-import { type Grade, grade, type Recorded, recordedIn } from './oracle.js';
+import { Streams } from '../../../../src/engine/index.ts';
+import { diagnose } from '../../../../src/tools/import/explain/diagnosis.ts';
+import { findingsIn } from '../../../../src/tools/import/imported.ts';
+import { readText } from '../../../../src/tools/import/sources/files.ts';
+import { SEEDS } from '../../../seeds.ts';
+import { excerptOf, linesOf, type Paste, singleLogs, wholeLogs } from './excerpts.ts';
+import { type Grade, grade, type Recorded, recordedIn } from './oracle.ts';
 
 /** Set ETCDSIM_INCIDENTS to use another file written by scripts/record-incidents.mjs. */
 const INCIDENTS = recordedIn(process.env['ETCDSIM_INCIDENTS'] ?? new URL('real-incidents.json.br', import.meta.url));

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { explain } from '../../../../src/tools/import/explain/explain.js';
-import { indicatorsOf } from '../../../../src/tools/import/explain/indicators.js';
-import { explanationText } from '../../../../src/tools/import/explain/text.js';
-import { measuredMembers } from '../../../../src/tools/import/members.js';
-import { readAddresses } from '../../../../src/tools/import/sources/addresses.js';
-import type { RealMember } from '../../../../src/tools/verify/real/etcd-cluster.js';
-import { Load, RealServers } from '../real-servers.js';
+import { explain } from '../../../../src/tools/import/explain/explain.ts';
+import { indicatorsOf } from '../../../../src/tools/import/explain/indicators.ts';
+import { explanationText } from '../../../../src/tools/import/explain/text.ts';
+import { measuredMembers } from '../../../../src/tools/import/members.ts';
+import { readAddresses } from '../../../../src/tools/import/sources/addresses.ts';
+import type { RealMember } from '../../../../src/tools/verify/real/etcd-cluster.ts';
+import { Load, RealServers } from '../real-servers.ts';
 
 /** Matches timeout errors. Only these errors are attributed to a busy machine. */
 const TIMEOUT = /^waited \d+ s for |no response in \d+ s/;

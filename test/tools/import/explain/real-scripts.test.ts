@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { noSpaceScript, statusScript } from '../../../../src/explain/etcdctl-scripts.js';
-import { until } from '../../../../src/tools/verify/real/clock.js';
-import type { RealMember } from '../../../../src/tools/verify/real/etcd-cluster.js';
-import { execFile } from '../../../processes.js';
-import { importing } from '../imported.js';
-import { Load, RealServers } from '../real-servers.js';
+import { noSpaceScript, statusScript } from '../../../../src/explain/etcdctl-scripts.ts';
+import { until } from '../../../../src/tools/verify/real/clock.ts';
+import type { RealMember } from '../../../../src/tools/verify/real/etcd-cluster.ts';
+import { execFile } from '../../../processes.ts';
+import { importing } from '../imported.ts';
+import { Load, RealServers } from '../real-servers.ts';
 
 /* Runs the scripts that `import --explain` prints in a shell, against real members. */
 

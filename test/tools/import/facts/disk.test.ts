@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { imported } from '../imported.js';
+import { imported } from '../imported.ts';
 
 const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 const BUCKETS = `${FSYNC}_bucket{le="0.001"} 0\n${FSYNC}_bucket{le="0.002"} 1000\n${FSYNC}_bucket{le="+Inf"} 1000\n`;

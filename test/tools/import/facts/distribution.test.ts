@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { imported } from '../imported.js';
+import { imported } from '../imported.ts';
 
 const MEMBERS = [1, 2, 3]
   .map(

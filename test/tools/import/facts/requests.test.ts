@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { importCluster } from '../../../../src/tools/import/imported.js';
-import { readText } from '../../../../src/tools/import/sources/files.js';
-import { type PageOptions, page } from '../pages.js';
+import { importCluster } from '../../../../src/tools/import/imported.ts';
+import { readText } from '../../../../src/tools/import/sources/files.ts';
+import { type PageOptions, page } from '../pages.ts';
 
 /** The streams that `import` finds in scrapes, by name. */
 function streamsIn(...pages: readonly string[]) {

@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type ProbedTrips, probedRoundTrips } from '../../../../src/tools/import/facts/round-trips.js';
-import { measuredMembers } from '../../../../src/tools/import/members.js';
-import type { ParsedInput } from '../../../../src/tools/import/parsed-input.js';
-import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
-import { measured } from '../../../measurements.js';
-import { imported } from '../imported.js';
-import { idOf, type PageOptions, page } from '../pages.js';
-import { type Probing, probedLines } from './probes.js';
+import { type ProbedTrips, probedRoundTrips } from '../../../../src/tools/import/facts/round-trips.ts';
+import { measuredMembers } from '../../../../src/tools/import/members.ts';
+import type { ParsedInput } from '../../../../src/tools/import/parsed-input.ts';
+import { readFiles, readText } from '../../../../src/tools/import/sources/files.ts';
+import { measured } from '../../../measurements.ts';
+import { imported } from '../imported.ts';
+import { idOf, type PageOptions, page } from '../pages.ts';
+import { type Probing, probedLines } from './probes.ts';
 
 /** The RTTs that import estimates from member a's probes. */
 function foundAbout(peers: Readonly<Record<string, Probing>>, of: Partial<PageOptions> = {}) {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { flagsOf } from '../../../../src/tools/import/facts/flags.js';
-import { nodePathAmong } from '../../../../src/tools/import/settings/nodes.js';
-import { readText } from '../../../../src/tools/import/sources/files.js';
-import { imported } from '../imported.js';
+import { flagsOf } from '../../../../src/tools/import/facts/flags.ts';
+import { nodePathAmong } from '../../../../src/tools/import/settings/nodes.ts';
+import { readText } from '../../../../src/tools/import/sources/files.ts';
+import { imported } from '../imported.ts';
 
 /** The `cluster.raft` settings that import derives from the texts. Assumed values end in `?`. */
 function raftIn(...texts: readonly (string | readonly [source: string, text: string])[]) {

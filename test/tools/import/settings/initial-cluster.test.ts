@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { imported } from '../imported.js';
+import { imported } from '../imported.ts';
 
 const KNOWN = 'a=http://192.0.2.1:2380,b=http://192.0.2.2:2380';
 const importedWith = (entries: string) => imported({ 'start.sh': `etcd --name a --initial-cluster ${entries}\n` });

@@ -1,7 +1,7 @@
 /* The CPU and memory limits of etcd's container or unit reach the twin, or are named with a reason. */
 
 import { expect, test } from 'vitest';
-import { imported } from '../imported.js';
+import { imported } from '../imported.ts';
 
 const MIB = 2 ** 20;
 const CLUSTER = '--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380';

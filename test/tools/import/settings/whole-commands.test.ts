@@ -1,7 +1,7 @@
 /* `import` concludes that a flag has its default only from a command whose every word it has understood. */
 
 import { expect, test } from 'vitest';
-import { imported, importing } from '../imported.js';
+import { imported, importing } from '../imported.ts';
 
 const MEMBERS = [1, 2, 3]
   .map((i) => `5a0100000000000${i}, started, kv${i}, http://192.0.2.${i}:2380, http://192.0.2.${i}:2379, false`)

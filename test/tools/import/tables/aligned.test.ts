@@ -1,7 +1,7 @@
 /* Tests tables with spaces between their columns, in which a blank cell or corner is not a cell at all. */
 
 import { expect, test } from 'vitest';
-import { CITIES, CITY_RTTS_MS, caseText, importCase, importTable } from './cluster.js';
+import { CITIES, CITY_RTTS_MS, caseText, importCase, importTable } from './cluster.ts';
 
 const RTTS = [30, 50, 40];
 

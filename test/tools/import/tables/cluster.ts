@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { imported } from '../imported.js';
+import { imported } from '../imported.ts';
 
 /** The output of `etcdctl member list` for members with these names. Their addresses are 192.0.2.1, 192.0.2.2 and so on. */
 export function memberList(names: readonly string[]): string {

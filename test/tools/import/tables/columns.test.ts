@@ -1,7 +1,7 @@
 /* Tests which column of a pair list holds the RTTs. The RTTs of m1, m2 and m3 are always 30, 50 and 40 ms. */
 
 import { describe, expect, test } from 'vitest';
-import { CITY_RTTS_MS, importCase, importTable, pairList } from './cluster.js';
+import { CITY_RTTS_MS, importCase, importTable, pairList } from './cluster.ts';
 
 const RTTS = [30, 50, 40];
 

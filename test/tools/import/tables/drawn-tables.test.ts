@@ -2,15 +2,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { UsageError } from '../../../../src/cli/failure.js';
-import { importCluster } from '../../../../src/tools/import/imported.js';
-import { inputsOfKind } from '../../../../src/tools/import/parsed-input.js';
-import { readFiles } from '../../../../src/tools/import/sources/files.js';
-import { emptyFolder } from '../../../empty-folder.js';
-import { SEEDS, Sometimes } from '../../../seeds.js';
-import { importTable, memberList } from './cluster.js';
-import { type DrawnFiles, drawnFiles } from './drawn-files.js';
-import { drawnTables } from './drawn-tables.js';
+import { UsageError } from '../../../../src/cli/failure.ts';
+import { importCluster } from '../../../../src/tools/import/imported.ts';
+import { inputsOfKind } from '../../../../src/tools/import/parsed-input.ts';
+import { readFiles } from '../../../../src/tools/import/sources/files.ts';
+import { emptyFolder } from '../../../empty-folder.ts';
+import { SEEDS, Sometimes } from '../../../seeds.ts';
+import { importTable, memberList } from './cluster.ts';
+import { type DrawnFiles, drawnFiles } from './drawn-files.ts';
+import { drawnTables } from './drawn-tables.ts';
 
 test.for(SEEDS)(
   'a drawn table gives its RTTs, or a message that names the cause (seed %i)',

@@ -1,8 +1,8 @@
 /* Tests tables with a rule below their heading, such as Markdown's `|---|`. */
 
 import { expect, test } from 'vitest';
-import { readText } from '../../../../src/tools/import/sources/files.js';
-import { CITY_RTTS_MS, importCase, importTable } from './cluster.js';
+import { readText } from '../../../../src/tools/import/sources/files.ts';
+import { CITY_RTTS_MS, importCase, importTable } from './cluster.ts';
 
 test.each([
   'markdown-loss.md',

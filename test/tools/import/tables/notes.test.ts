@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { emptyFolder, inFolder, invoke } from '../../../cli/invoke.js';
-import { CITIES, caseText, memberList } from './cluster.js';
+import { emptyFolder, inFolder, invoke } from '../../../cli/invoke.ts';
+import { CITIES, caseText, memberList } from './cluster.ts';
 
 /** Imports sources from a folder that has a member list and the file notes.txt. */
 async function importWithNotes(text: string, ...sources: readonly string[]) {

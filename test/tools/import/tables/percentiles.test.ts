@@ -1,7 +1,7 @@
 /* Tests pair lists with one row for each percentile of a pair. The median RTTs of m1, m2 and m3 are always 30, 50 and 40 ms. */
 
 import { expect, test } from 'vitest';
-import { CITY_RTTS_MS, importCase, importTable } from './cluster.js';
+import { CITY_RTTS_MS, importCase, importTable } from './cluster.ts';
 
 const RTTS = [30, 50, 40];
 

@@ -3,10 +3,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readFiles } from '../../../../src/tools/import/sources/files.js';
-import { emptyFolder } from '../../../cli/invoke.js';
-import { importing } from '../imported.js';
-import { importTable, memberList } from './cluster.js';
+import { readFiles } from '../../../../src/tools/import/sources/files.ts';
+import { emptyFolder } from '../../../cli/invoke.ts';
+import { importing } from '../imported.ts';
+import { importTable, memberList } from './cluster.ts';
 
 const RTTS = [30, 50, 40];
 /** What a number is multiplied by if it is written in another unit than ms, or as a one-way delay. */

@@ -5,19 +5,19 @@
  * virtual time.
  */
 
-import { type Process, sleep, spawn } from '../../../../engine/index.js';
-import { ApiClient } from '../../apiserver/api-client.js';
-import { ApiWatch } from '../../apiserver/api-watch.js';
-import type { Apiserver } from '../../apiserver/apiserver.js';
-import { type LeaderElectionConfig, LeaderElector } from '../../apiserver/leader-elector.js';
-import { ProcessCpu } from '../../apiserver/process-cpu.js';
-import { Restarts } from '../../apiserver/restarts.js';
-import type { CPU } from '../../apiserver/timing.js';
-import type { Leader } from '../../kube-apiserver-init/component.js';
-import { Signal } from '../../signal.js';
-import type { WorkloadEnv } from '../../workload.js';
-import type { Records } from '../records/cluster-metrics.js';
-import { Informer, type InformerParts } from './informer.js';
+import { type Process, sleep, spawn } from '../../../../engine/index.ts';
+import { ApiClient } from '../../apiserver/api-client.ts';
+import { ApiWatch } from '../../apiserver/api-watch.ts';
+import type { Apiserver } from '../../apiserver/apiserver.ts';
+import { type LeaderElectionConfig, LeaderElector } from '../../apiserver/leader-elector.ts';
+import { ProcessCpu } from '../../apiserver/process-cpu.ts';
+import { Restarts } from '../../apiserver/restarts.ts';
+import type { CPU } from '../../apiserver/timing.ts';
+import type { Leader } from '../../kube-apiserver-init/component.ts';
+import { Signal } from '../../signal.ts';
+import type { WorkloadEnv } from '../../workload.ts';
+import type { Records } from '../records/cluster-metrics.ts';
+import { Informer, type InformerParts } from './informer.ts';
 
 /** What differs between the controller manager and the scheduler. */
 export interface ComponentKind {

@@ -4,20 +4,20 @@
  * version.
  */
 
-import { all, type Process, sleep, spawn } from '../../../../engine/index.js';
-import type { Apiserver } from '../../apiserver/apiserver.js';
-import { awaitHealthy, UNHEALTHY_APISERVER } from '../../apiserver/await-healthy.js';
-import { RecordedProgram } from '../../apiserver/recorded-program.js';
-import { CLIENT_LIST_LIMIT, TIMERS_US } from '../../apiserver/timing.js';
-import { CONTROLLER_LIMIT, RateLimitClock } from '../../rate-limit.js';
-import type { Signal } from '../../signal.js';
-import { CONTROLLERS_START_US } from '../timing.js';
-import type { ComponentProcess } from './component.js';
-import { DeploymentController } from './deployment-controller.js';
-import { EndpointsController } from './endpoints-controller.js';
-import { collectUnscheduledPods, GarbageCollector } from './garbage-collector.js';
-import { JobController } from './job-controller.js';
-import { ReplicaSetController } from './replica-set-controller.js';
+import { all, type Process, sleep, spawn } from '../../../../engine/index.ts';
+import type { Apiserver } from '../../apiserver/apiserver.ts';
+import { awaitHealthy, UNHEALTHY_APISERVER } from '../../apiserver/await-healthy.ts';
+import { RecordedProgram } from '../../apiserver/recorded-program.ts';
+import { CLIENT_LIST_LIMIT, TIMERS_US } from '../../apiserver/timing.ts';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../../rate-limit.ts';
+import type { Signal } from '../../signal.ts';
+import { CONTROLLERS_START_US } from '../timing.ts';
+import type { ComponentProcess } from './component.ts';
+import { DeploymentController } from './deployment-controller.ts';
+import { EndpointsController } from './endpoints-controller.ts';
+import { collectUnscheduledPods, GarbageCollector } from './garbage-collector.ts';
+import { JobController } from './job-controller.ts';
+import { ReplicaSetController } from './replica-set-controller.ts';
 
 /** The resources whose caches have to be full before a Deployment gets its pods. */
 const NEEDED_FIRST = ['deployments', 'replicasets', 'pods'];

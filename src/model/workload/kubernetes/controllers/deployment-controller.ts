@@ -4,12 +4,12 @@
  * A method that returns false has failed, and the Deployment is requeued. In an update, `seen` is the expected resourceVersion.
  */
 
-import type { Process } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiCallResult } from '../../apiserver/api-call.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import { retryQueue } from '../../apiserver/work-queue.js';
-import { EventRecorder } from '../event-recorder.js';
+import type { Process } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiCallResult } from '../../apiserver/api-call.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import { retryQueue } from '../../apiserver/work-queue.ts';
+import { EventRecorder } from '../event-recorder.ts';
 import {
   DEPLOYMENTS,
   type DeploymentState,
@@ -18,9 +18,9 @@ import {
   replicaSetName,
   SIZE_BYTES,
   stateOf,
-} from '../object-state.js';
-import { WORKERS } from '../timing.js';
-import type { Informer } from './informer.js';
+} from '../object-state.ts';
+import { WORKERS } from '../timing.ts';
+import type { Informer } from './informer.ts';
 
 interface DeploymentControllerParts {
   readonly client: ApiClient;

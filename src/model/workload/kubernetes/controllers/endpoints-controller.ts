@@ -1,7 +1,7 @@
-import type { Process } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import { retryQueue } from '../../apiserver/work-queue.js';
+import type { Process } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import { retryQueue } from '../../apiserver/work-queue.ts';
 import {
   DEPLOYMENTS,
   type EndpointsState,
@@ -10,9 +10,9 @@ import {
   type ReplicaSetState,
   SIZE_BYTES,
   stateOf,
-} from '../object-state.js';
-import { ENDPOINTS_PER_SLICE, WORKERS } from '../timing.js';
-import type { Informer } from './informer.js';
+} from '../object-state.ts';
+import { ENDPOINTS_PER_SLICE, WORKERS } from '../timing.ts';
+import type { Informer } from './informer.ts';
 
 const SERVICES = '/registry/services/specs/';
 

@@ -8,13 +8,13 @@
  * Source: pkg/controller/nodelifecycle (doNoExecuteTaintingPass, handleDisruption), pkg/controller/tainteviction.
  */
 
-import type { Process } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import { type PodState, REPLICA_SETS, stateOf } from '../object-state.js';
-import { deletePod } from '../pods.js';
-import type { NodeRecord } from '../records/cluster-metrics.js';
-import { TOLERATION_US } from '../timing.js';
+import type { Process } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import { type PodState, REPLICA_SETS, stateOf } from '../object-state.ts';
+import { deletePod } from '../pods.ts';
+import type { NodeRecord } from '../records/cluster-metrics.ts';
+import { TOLERATION_US } from '../timing.ts';
 
 interface EvictionParts {
   readonly client: ApiClient;

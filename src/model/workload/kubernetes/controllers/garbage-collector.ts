@@ -1,11 +1,11 @@
-import { type Process, sleep } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import { retryQueue } from '../../apiserver/work-queue.js';
-import { ownerOf, type PodState, stateOf } from '../object-state.js';
-import { deletePod, PODS } from '../pods.js';
-import { POD_GC_PERIOD_US, WORKERS } from '../timing.js';
-import type { Informer } from './informer.js';
+import { type Process, sleep } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import { retryQueue } from '../../apiserver/work-queue.ts';
+import { ownerOf, type PodState, stateOf } from '../object-state.ts';
+import { deletePod, PODS } from '../pods.ts';
+import { POD_GC_PERIOD_US, WORKERS } from '../timing.ts';
+import type { Informer } from './informer.ts';
 
 /** Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector (graph_builder.go, garbagecollector.go). */
 export class GarbageCollector {

@@ -8,13 +8,13 @@
  * 3. A new handler first gets every existing object as an addition.
  */
 
-import type { KeyValue, WatchEvent } from '../../../api/index.js';
-import { ApiWatch, type WatchObserver } from '../../apiserver/api-watch.js';
-import type { Apiserver } from '../../apiserver/apiserver.js';
-import type { ProcessCpu } from '../../apiserver/process-cpu.js';
-import { Signal } from '../../signal.js';
-import { hasState, ownerOf } from '../object-state.js';
-import { INFORMER_EVENT_US } from '../timing.js';
+import type { KeyValue, WatchEvent } from '../../../api/index.ts';
+import { ApiWatch, type WatchObserver } from '../../apiserver/api-watch.ts';
+import type { Apiserver } from '../../apiserver/apiserver.ts';
+import type { ProcessCpu } from '../../apiserver/process-cpu.ts';
+import { Signal } from '../../signal.ts';
+import { hasState, ownerOf } from '../object-state.ts';
+import { INFORMER_EVENT_US } from '../timing.ts';
 
 export interface InformerParts {
   /** The OS process that owns the informer, and spends CPU time on each event. */

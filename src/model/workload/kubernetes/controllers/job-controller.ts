@@ -1,12 +1,12 @@
-import type { Process } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import { retryQueue } from '../../apiserver/work-queue.js';
-import { EventRecorder } from '../event-recorder.js';
-import { isReady, type JobState, type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
-import { createPod, PODS } from '../pods.js';
-import { JOB_BATCH_US, WORKERS } from '../timing.js';
-import type { Informer } from './informer.js';
+import type { Process } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import { retryQueue } from '../../apiserver/work-queue.ts';
+import { EventRecorder } from '../event-recorder.ts';
+import { isReady, type JobState, type PodState, SIZE_BYTES, stateOf } from '../object-state.ts';
+import { createPod, PODS } from '../pods.ts';
+import { JOB_BATCH_US, WORKERS } from '../timing.ts';
+import type { Informer } from './informer.ts';
 
 const JOBS = '/registry/jobs/';
 

@@ -4,17 +4,17 @@
  * size until it is first written. `minions` is the name under which Kubernetes stores nodes.
  */
 
-import { all, groupBy, type Process, sleep, spawn } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import type { ApiserverPool } from '../apiserver-pool.js';
-import { leaseName, type NodeStatus, nodeKey, nodeName } from '../kubelet/kubelet.js';
-import { isReady, type PodState, PREFILLED, SIZE_BYTES, stateOf } from '../object-state.js';
-import { PODS } from '../pods.js';
-import type { NodeRecord } from '../records/cluster-metrics.js';
-import { NODE_MONITOR_PERIOD_US } from '../timing.js';
-import type { ComponentProcess } from './component.js';
-import { Eviction } from './eviction.js';
+import { all, groupBy, type Process, sleep, spawn } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import type { ApiserverPool } from '../apiserver-pool.ts';
+import { leaseName, type NodeStatus, nodeKey, nodeName } from '../kubelet/kubelet.ts';
+import { isReady, type PodState, PREFILLED, SIZE_BYTES, stateOf } from '../object-state.ts';
+import { PODS } from '../pods.ts';
+import type { NodeRecord } from '../records/cluster-metrics.ts';
+import { NODE_MONITOR_PERIOD_US } from '../timing.ts';
+import type { ComponentProcess } from './component.ts';
+import { Eviction } from './eviction.ts';
 
 const LEASES = '/registry/leases/kube-node-lease/';
 

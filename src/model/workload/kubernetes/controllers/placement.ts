@@ -7,7 +7,7 @@
  * Source: pkg/scheduler (framework/plugins/podtopologyspread, and selectHost in schedule_one.go).
  */
 
-import type { Stream } from '../../../../engine/index.js';
+import type { Stream } from '../../../../engine/index.ts';
 
 export interface NodePool {
   readonly count: number;

@@ -1,8 +1,8 @@
-import { all, type Process } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import { retryQueue } from '../../apiserver/work-queue.js';
-import { EventRecorder } from '../event-recorder.js';
+import { all, type Process } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import { retryQueue } from '../../apiserver/work-queue.ts';
+import { EventRecorder } from '../event-recorder.ts';
 import {
   isReady,
   type PodState,
@@ -11,10 +11,10 @@ import {
   type ReplicaSetStatus,
   SIZE_BYTES,
   stateOf,
-} from '../object-state.js';
-import { createPod, deletePod } from '../pods.js';
-import { WORKERS } from '../timing.js';
-import type { Informer } from './informer.js';
+} from '../object-state.ts';
+import { createPod, deletePod } from '../pods.ts';
+import { WORKERS } from '../timing.ts';
+import type { Informer } from './informer.ts';
 
 interface ReplicaSetControllerParts {
   readonly client: ApiClient;

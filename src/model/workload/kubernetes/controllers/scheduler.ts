@@ -1,15 +1,15 @@
-import type { Process } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiClient } from '../../apiserver/api-client.js';
-import type { ProcessCpu } from '../../apiserver/process-cpu.js';
-import { retryQueue, WorkQueue } from '../../apiserver/work-queue.js';
-import { EventRecorder } from '../event-recorder.js';
-import { type NodeStatus, nodeKey } from '../kubelet/kubelet.js';
-import { ownerOf, type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
-import { PODS } from '../pods.js';
-import { BINDING_BACKOFF } from '../timing.js';
-import type { Informer } from './informer.js';
-import { type NodePool, SiblingPlacement } from './placement.js';
+import type { Process } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiClient } from '../../apiserver/api-client.ts';
+import type { ProcessCpu } from '../../apiserver/process-cpu.ts';
+import { retryQueue, WorkQueue } from '../../apiserver/work-queue.ts';
+import { EventRecorder } from '../event-recorder.ts';
+import { type NodeStatus, nodeKey } from '../kubelet/kubelet.ts';
+import { ownerOf, type PodState, SIZE_BYTES, stateOf } from '../object-state.ts';
+import { PODS } from '../pods.ts';
+import { BINDING_BACKOFF } from '../timing.ts';
+import type { Informer } from './informer.ts';
+import { type NodePool, SiblingPlacement } from './placement.ts';
 
 interface SchedulerParts {
   readonly client: ApiClient;

@@ -11,9 +11,9 @@
  * frame arrived over 5 s after that renewal, the node can be NotReady for a few seconds. Real kubelets showed both outcomes.
  */
 
-import { type KeptConnection, SILENCE_US } from '../../apiserver/api-client.js';
-import type { Apiserver } from '../../apiserver/apiserver.js';
-import { Signal } from '../../signal.js';
+import { type KeptConnection, SILENCE_US } from '../../apiserver/api-client.ts';
+import type { Apiserver } from '../../apiserver/apiserver.ts';
+import { Signal } from '../../signal.ts';
 
 interface ConnectionOwner {
   /** Chooses the apiserver for a new connection, given the previous one. @returns undefined if the connection is refused */

@@ -3,24 +3,24 @@
  * watch of each node's pods. A `PodWorker` runs each pod. `minions` is the name under which Kubernetes stores nodes.
  */
 
-import { type Process, type Simulator, type Stream, sleep, spawn } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { ApiCall, ApiCallResult } from '../../apiserver/api-call.js';
-import { ApiClient, SILENCE_US } from '../../apiserver/api-client.js';
-import { ApiWatch } from '../../apiserver/api-watch.js';
-import type { Apiserver } from '../../apiserver/apiserver.js';
-import type { Release } from '../../apiserver/release.js';
-import type { PowerLoss, WorkloadEnv } from '../../workload.js';
-import type { ApiserverPool } from '../apiserver-pool.js';
-import { EventRecorder } from '../event-recorder.js';
-import type { IsolatedZones } from '../isolated-zones.js';
-import type { LoadBalancer } from '../load-balancer.js';
-import { type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
-import type { Records } from '../records/cluster-metrics.js';
-import { KUBELET } from '../timing.js';
-import { KubeletConnection } from './kubelet-connection.js';
-import { type PodHost, PodWorker } from './pod-worker.js';
-import { StatusManager } from './status-manager.js';
+import { type Process, type Simulator, type Stream, sleep, spawn } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ApiCall, ApiCallResult } from '../../apiserver/api-call.ts';
+import { ApiClient, SILENCE_US } from '../../apiserver/api-client.ts';
+import { ApiWatch } from '../../apiserver/api-watch.ts';
+import type { Apiserver } from '../../apiserver/apiserver.ts';
+import type { Release } from '../../apiserver/release.ts';
+import type { PowerLoss, WorkloadEnv } from '../../workload.ts';
+import type { ApiserverPool } from '../apiserver-pool.ts';
+import { EventRecorder } from '../event-recorder.ts';
+import type { IsolatedZones } from '../isolated-zones.ts';
+import type { LoadBalancer } from '../load-balancer.ts';
+import { type PodState, SIZE_BYTES, stateOf } from '../object-state.ts';
+import type { Records } from '../records/cluster-metrics.ts';
+import { KUBELET } from '../timing.ts';
+import { KubeletConnection } from './kubelet-connection.ts';
+import { type PodHost, PodWorker } from './pod-worker.ts';
+import { StatusManager } from './status-manager.ts';
 
 interface NodeState {
   /** The node's number. */

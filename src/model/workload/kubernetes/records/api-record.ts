@@ -3,12 +3,12 @@
  * own components. Counts are also reported while they grow, marked `SO_FAR`.
  */
 
-import type { ApiCall, ApiCallResult } from '../../apiserver/api-call.js';
-import { type CallEnd, type CallObserver, isUser } from '../../apiserver/api-client.js';
-import type { ApiCaller, ApiFailure, ApiVerb } from '../../events.js';
-import { SO_FAR, type WorkloadEnv } from '../../workload.js';
-import type { Waits } from '../lead-in.js';
-import { SLOW_CALL_US } from '../timing.js';
+import type { ApiCall, ApiCallResult } from '../../apiserver/api-call.ts';
+import { type CallEnd, type CallObserver, isUser } from '../../apiserver/api-client.ts';
+import type { ApiCaller, ApiFailure, ApiVerb } from '../../events.ts';
+import { SO_FAR, type WorkloadEnv } from '../../workload.ts';
+import type { Waits } from '../lead-in.ts';
+import { SLOW_CALL_US } from '../timing.ts';
 
 /** The HTTP status code of each result; undefined if there is no response. */
 const CODES: Readonly<Record<Exclude<ApiCallResult['kind'], 'failed'> | ApiFailure, number | undefined>> = {

@@ -1,6 +1,6 @@
-import type { WatchObserver } from '../../apiserver/api-watch.js';
-import { Stopwatch } from '../../stopwatch.js';
-import type { WorkloadEnv } from '../../workload.js';
+import type { WatchObserver } from '../../apiserver/api-watch.ts';
+import { Stopwatch } from '../../stopwatch.ts';
+import type { WorkloadEnv } from '../../workload.ts';
 
 /** Number of watch retries at one API server, within a burst, that counts as a storm. */
 const STORM_RETRIES = 1000;

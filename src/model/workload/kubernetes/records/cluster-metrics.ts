@@ -4,19 +4,19 @@
  * reported while they grow, marked `SO_FAR`. A `Stopwatch` reports its total time when the run ends.
  */
 
-import type { KeyValue } from '../../../api/index.js';
-import type { ComponentEvent } from '../../events.js';
-import { ALL_NODES_READY, leaseLostNote } from '../../notes.js';
-import { Signal } from '../../signal.js';
-import { Stopwatch } from '../../stopwatch.js';
-import { SO_FAR, type WorkloadEnv } from '../../workload.js';
-import { stateOf } from '../object-state.js';
-import { TOLERATION_US } from '../timing.js';
-import { ApiRecord } from './api-record.js';
-import { ApiserverRecord } from './apiserver-record.js';
-import { KubeletRecord } from './kubelet-record.js';
-import { type IdleWaits, PodRecord } from './pod-record.js';
-import { TrafficRecord } from './traffic-record.js';
+import type { KeyValue } from '../../../api/index.ts';
+import type { ComponentEvent } from '../../events.ts';
+import { ALL_NODES_READY, leaseLostNote } from '../../notes.ts';
+import { Signal } from '../../signal.ts';
+import { Stopwatch } from '../../stopwatch.ts';
+import { SO_FAR, type WorkloadEnv } from '../../workload.ts';
+import { stateOf } from '../object-state.ts';
+import { TOLERATION_US } from '../timing.ts';
+import { ApiRecord } from './api-record.ts';
+import { ApiserverRecord } from './apiserver-record.ts';
+import { KubeletRecord } from './kubelet-record.ts';
+import { type IdleWaits, PodRecord } from './pod-record.ts';
+import { TrafficRecord } from './traffic-record.ts';
 
 /** The metrics of a cluster. */
 export class Records {

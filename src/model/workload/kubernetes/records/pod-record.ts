@@ -7,11 +7,11 @@
  * or has failed to create it.
  */
 
-import { groupBy } from '../../../../engine/index.js';
-import type { KeyValue } from '../../../api/index.js';
-import type { RequestKind } from '../../open-requests.js';
-import type { WorkloadEnv } from '../../workload.js';
-import { type PodState, stateOf } from '../object-state.js';
+import { groupBy } from '../../../../engine/index.ts';
+import type { KeyValue } from '../../../api/index.ts';
+import type { RequestKind } from '../../open-requests.ts';
+import type { WorkloadEnv } from '../../workload.ts';
+import { type PodState, stateOf } from '../object-state.ts';
 
 const POD_START: RequestKind = { name: 'pod start', type: 'pod-start', latencies: ['pod_start'], errors: [] };
 const ABANDONED_POD_START: RequestKind = { ...POD_START, isAbandoned: true };

@@ -5,10 +5,10 @@ import {
   requestBytes,
   type WatchEvent,
   watchResponseBytes,
-} from '../../../api/index.js';
-import type { TrafficObserver } from '../../apiserver/apiserver.js';
-import type { WorkloadEnv } from '../../workload.js';
-import type { ApiserverRecord } from './apiserver-record.js';
+} from '../../../api/index.ts';
+import type { TrafficObserver } from '../../apiserver/apiserver.ts';
+import type { WorkloadEnv } from '../../workload.ts';
+import type { ApiserverRecord } from './apiserver-record.ts';
 
 interface WatchTotals {
   count: number;

@@ -1,4 +1,4 @@
-import type { ClusterIndicators } from '../indicators.js';
+import type { ClusterIndicators } from '../indicators.ts';
 
 /** What a cause would do to this cluster, judging by the metrics that it changes. */
 export interface CauseEstimate {

@@ -3,10 +3,10 @@
  * the latency that it adds to the average request; a failed request counts as `FAILED_MS`.
  */
 
-import { millisecondsText } from '../../../../words/duration.js';
-import { countedInDigits, percentText, timesText } from '../../../../words/number.js';
-import { type ClusterIndicators, sumOf } from '../indicators.js';
-import { type CandidateCause, FAILED_MS } from './cause.js';
+import { millisecondsText } from '../../../../words/duration.ts';
+import { countedInDigits, percentText, timesText } from '../../../../words/number.ts';
+import { type ClusterIndicators, sumOf } from '../indicators.ts';
+import { type CandidateCause, FAILED_MS } from './cause.ts';
 
 /** Writes are refused until someone makes room, even if the file is a little below the quota. */
 const FULL_SHARE = 0.98;

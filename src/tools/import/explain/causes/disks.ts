@@ -3,11 +3,11 @@
  * adds. `fsync.waitMs` is the mean time that a write spends on fsyncs: its own, and the rest of the one in flight.
  */
 
-import { millisecondsText } from '../../../../words/duration.js';
-import { countedInDigits } from '../../../../words/number.js';
-import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
-import { type CandidateCause, type CauseEstimate, NOTICED_MS } from './cause.js';
-import { standstillOf } from './standstill.js';
+import { millisecondsText } from '../../../../words/duration.ts';
+import { countedInDigits } from '../../../../words/number.ts';
+import type { ClusterIndicators, MemberIndicators } from '../indicators.ts';
+import { type CandidateCause, type CauseEstimate, NOTICED_MS } from './cause.ts';
+import { standstillOf } from './standstill.ts';
 
 /** If requests wait this many times longer than a usual fsync takes, a few very slow ones are the reason. */
 const INTERMITTENT_FACTOR = 20;

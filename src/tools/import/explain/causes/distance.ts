@@ -4,10 +4,10 @@
  * in ascending order.
  */
 
-import { median } from '../../../../run/statistics/statistics.js';
-import { millisecondsText } from '../../../../words/duration.js';
-import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
-import type { CandidateCause } from './cause.js';
+import { median } from '../../../../run/statistics/statistics.ts';
+import { millisecondsText } from '../../../../words/duration.ts';
+import type { ClusterIndicators, MemberIndicators } from '../indicators.ts';
+import type { CandidateCause } from './cause.ts';
 
 /** The round trip that every write takes: from the leader to the nearest members that are a majority with it. */
 export function majorityTripMs({ leader, members, size }: ClusterIndicators): number {

@@ -5,11 +5,11 @@
  */
 
 import { greatest } from 'd3-array';
-import { millisecondsText } from '../../../../words/duration.js';
-import { countedInDigits, timesText } from '../../../../words/number.js';
-import { type ClusterIndicators, sumOf } from '../indicators.js';
-import { type CandidateCause, FAILED_MS } from './cause.js';
-import { majorityTripMs } from './distance.js';
+import { millisecondsText } from '../../../../words/duration.ts';
+import { countedInDigits, timesText } from '../../../../words/number.ts';
+import { type ClusterIndicators, sumOf } from '../indicators.ts';
+import { type CandidateCause, FAILED_MS } from './cause.ts';
+import { majorityTripMs } from './distance.ts';
 
 /** Below this RTT, no usual election timeout is too short: etcd recommends ten RTTs, and its default is 1 s. */
 const MIN_RTT_MS = 20;

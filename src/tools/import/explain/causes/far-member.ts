@@ -1,7 +1,7 @@
-import { millisecondsText } from '../../../../words/duration.js';
-import type { CandidateCause } from './cause.js';
-import { farMemberOf } from './distance.js';
-import { standstillOf } from './standstill.js';
+import { millisecondsText } from '../../../../words/duration.ts';
+import type { CandidateCause } from './cause.ts';
+import { farMemberOf } from './distance.ts';
+import { standstillOf } from './standstill.ts';
 
 /** A cause of latency for `import --explain`: one member has a much higher RTT to its peers than they have to each other. */
 export const farMember: CandidateCause = {

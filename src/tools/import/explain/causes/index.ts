@@ -1,14 +1,14 @@
-import type { CandidateCause } from './cause.js';
-import { busyCpu, largeLists } from './cpu.js';
-import { compaction, defragmentation, fullQuota } from './database.js';
-import { noisyNeighbour, slowFollowerDisk, slowLeaderDisk } from './disks.js';
-import { distantMembers } from './distance.js';
-import { lostContact, restlessLeader, shortElectionTimeout } from './elections.js';
-import { farMember } from './far-member.js';
-import { expiringLeases } from './leases.js';
-import { lossyNetwork } from './lossy-network.js';
-import { hangingMember } from './standstill.js';
-import { tooManyClients } from './too-many-clients.js';
+import type { CandidateCause } from './cause.ts';
+import { busyCpu, largeLists } from './cpu.ts';
+import { compaction, defragmentation, fullQuota } from './database.ts';
+import { noisyNeighbour, slowFollowerDisk, slowLeaderDisk } from './disks.ts';
+import { distantMembers } from './distance.ts';
+import { lostContact, restlessLeader, shortElectionTimeout } from './elections.ts';
+import { farMember } from './far-member.ts';
+import { expiringLeases } from './leases.ts';
+import { lossyNetwork } from './lossy-network.ts';
+import { hangingMember } from './standstill.ts';
+import { tooManyClients } from './too-many-clients.ts';
 
 /** Causes of latency that have metrics of their own. `import --explain` estimates these first. */
 export const DIRECT_CAUSES: readonly CandidateCause[] = [

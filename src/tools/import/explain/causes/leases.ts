@@ -4,11 +4,11 @@
  */
 
 import { greatest, least } from 'd3-array';
-import { percentText } from '../../../../words/number.js';
-import { NEAR_SATURATION_SHARE, REVOKED } from '../../facts/leases.js';
-import { type ClusterIndicators, pendingWaitMs, sumOf } from '../indicators.js';
-import { type CandidateCause, NOTICED_MS } from './cause.js';
-import { slowDiskCause } from './disks.js';
+import { percentText } from '../../../../words/number.ts';
+import { NEAR_SATURATION_SHARE, REVOKED } from '../../facts/leases.ts';
+import { type ClusterIndicators, pendingWaitMs, sumOf } from '../indicators.ts';
+import { type CandidateCause, NOTICED_MS } from './cause.ts';
+import { slowDiskCause } from './disks.ts';
 
 /** The leader looks for expired leases at this interval, and revokes them all at once. Source: etcd, lease/lessor.go: runLoop. */
 const EXPIRY_INTERVAL_MS = 500;

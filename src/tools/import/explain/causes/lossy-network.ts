@@ -1,10 +1,10 @@
-import { percentText } from '../../../../words/number.js';
-import { sumOf } from '../indicators.js';
-import { type CandidateCause, FAILED_MS } from './cause.js';
-import { showsCpuBottleneck } from './cpu.js';
-import { majorityTripMs } from './distance.js';
-import { leaderChangeCount, leaderlessShare, shortElectionTimeout } from './elections.js';
-import { standstillOf } from './standstill.js';
+import { percentText } from '../../../../words/number.ts';
+import { sumOf } from '../indicators.ts';
+import { type CandidateCause, FAILED_MS } from './cause.ts';
+import { showsCpuBottleneck } from './cpu.ts';
+import { majorityTripMs } from './distance.ts';
+import { leaderChangeCount, leaderlessShare, shortElectionTimeout } from './elections.ts';
+import { standstillOf } from './standstill.ts';
 
 /**
  * No metric shows packet loss, so it is blamed for unexplained latency once the CPU, stalls and the election timeout are ruled

@@ -6,12 +6,12 @@
  * A member's `activity` is the share of the time that its backend commits and their 100 ms intervals cover.
  */
 
-import { millisecondsText } from '../../../../words/duration.js';
-import { countedInDigits, percentText } from '../../../../words/number.js';
-import { NEAR_SATURATION_SHARE } from '../../facts/leases.js';
-import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
-import type { CandidateCause, CauseEstimate } from './cause.js';
-import { farMemberOf } from './distance.js';
+import { millisecondsText } from '../../../../words/duration.ts';
+import { countedInDigits, percentText } from '../../../../words/number.ts';
+import { NEAR_SATURATION_SHARE } from '../../facts/leases.ts';
+import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.ts';
+import type { CandidateCause, CauseEstimate } from './cause.ts';
+import { farMemberOf } from './distance.ts';
 
 /** A member whose process did nothing at times. Its disk seems slow then, and its network too. */
 interface Standstill {

@@ -1,7 +1,7 @@
-import { countedInDigits } from '../../../../words/number.js';
-import { sumOf } from '../indicators.js';
-import { type CandidateCause, FAILED_MS } from './cause.js';
-import { fullQuota } from './database.js';
+import { countedInDigits } from '../../../../words/number.ts';
+import { sumOf } from '../indicators.ts';
+import { type CandidateCause, FAILED_MS } from './cause.ts';
+import { fullQuota } from './database.ts';
 
 /**
  * A cause for `import --explain`: members refuse requests because applying lags behind. Each counts as a latency of

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { resultWarnings } from '../../../../../src/run/measuring/result-warnings.js';
-import { runUntilHealed } from '../../../../properties/kubernetes/until-healed.js';
-import { runCluster } from '../run-cluster.js';
+import { resultWarnings } from '../../../../../src/run/measuring/result-warnings.ts';
+import { runUntilHealed } from '../../../../properties/kubernetes/until-healed.ts';
+import { runCluster } from '../run-cluster.ts';
 
 const CLUSTER = { leader: 'm1', topology: 'stacked', apiservers: 1 };
 const zoneOutage = (duration?: string) => [{ at: '1s', action: 'power-off', target: 'm3', zone: true, for: duration }];

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { type Program, Simulator } from '../../../../../src/engine/index.js';
-import type { KeyValue } from '../../../../../src/model/api/index.js';
-import type { Apiserver } from '../../../../../src/model/workload/apiserver/apiserver.js';
-import { ProcessCpu } from '../../../../../src/model/workload/apiserver/process-cpu.js';
-import { KUBERNETES_1_20 } from '../../../../../src/model/workload/apiserver/release.js';
-import { ResourceCache } from '../../../../../src/model/workload/apiserver/resource-cache.js';
-import { Informer } from '../../../../../src/model/workload/kubernetes/controllers/informer.js';
+import { type Program, Simulator } from '../../../../../src/engine/index.ts';
+import type { KeyValue } from '../../../../../src/model/api/index.ts';
+import type { Apiserver } from '../../../../../src/model/workload/apiserver/apiserver.ts';
+import { ProcessCpu } from '../../../../../src/model/workload/apiserver/process-cpu.ts';
+import { KUBERNETES_1_20 } from '../../../../../src/model/workload/apiserver/release.ts';
+import { ResourceCache } from '../../../../../src/model/workload/apiserver/resource-cache.ts';
+import { Informer } from '../../../../../src/model/workload/kubernetes/controllers/informer.ts';
 
 function object(key: string, version: number): KeyValue {
   const value = { text: key, sizeBytes: 1, state: {} };

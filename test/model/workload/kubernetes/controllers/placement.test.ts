@@ -1,7 +1,7 @@
 import { max, min, range } from 'd3-array';
 import { expect, test } from 'vitest';
-import { Simulator } from '../../../../../src/engine/index.js';
-import { type NodePool, SiblingPlacement } from '../../../../../src/model/workload/kubernetes/controllers/placement.js';
+import { Simulator } from '../../../../../src/engine/index.ts';
+import { type NodePool, SiblingPlacement } from '../../../../../src/model/workload/kubernetes/controllers/placement.ts';
 
 function nodesOf(count: number, isReady: NodePool['isReady'] = () => true): NodePool {
   return { count, isReady, draws: new Simulator(1).streams.stream('placement') };

@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { runCluster } from '../run-cluster.js';
+import { runCluster } from '../run-cluster.ts';
 
 /** Calls per second of each controller, when a limit of 2 per second lets none of them keep up. */
 function callRates(version: string, ...controllers: readonly string[]): readonly number[] {

@@ -4,8 +4,8 @@ import {
   maxSurge,
   newSetSize,
   removablePodCount,
-} from '../../../../../src/model/workload/kubernetes/controllers/deployment-controller.js';
-import { SEEDS } from '../../../../seeds.js';
+} from '../../../../../src/model/workload/kubernetes/controllers/deployment-controller.ts';
+import { SEEDS } from '../../../../seeds.ts';
 
 const deployment = (replicas: number) => ({
   template: 2,

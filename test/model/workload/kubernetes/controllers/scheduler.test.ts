@@ -1,7 +1,7 @@
 // @module-tag long
 import { mean } from 'd3-array';
 import { expect, test } from 'vitest';
-import { runCluster } from '../run-cluster.js';
+import { runCluster } from '../run-cluster.ts';
 
 // A rotation over 8 or 16 nodes would return to a node just as its old pod is being deleted. Over 12, it would not, and win by 20 %.
 test('pods do not start sooner on 12 nodes than on 16', () => {

@@ -1,9 +1,9 @@
 // @module-tag long
 /* Tests when nodes become NotReady, and the consequences. The trials with real kubelets are in measurements/kubernetes-1.34-running. */
 import { describe, expect, test } from 'vitest';
-import { Observations } from '../../../../../src/model/observations.js';
-import { runScenario } from '../../../../../src/run/index.js';
-import { OPTIONS, resolved } from '../../../../run/scenarios.js';
+import { Observations } from '../../../../../src/model/observations.ts';
+import { runScenario } from '../../../../../src/run/index.ts';
+import { OPTIONS, resolved } from '../../../../run/scenarios.ts';
 
 interface Changes {
   readonly workload?: object;

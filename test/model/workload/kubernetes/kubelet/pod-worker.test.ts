@@ -1,6 +1,6 @@
 import { extent, mean } from 'd3-array';
 import { expect, test } from 'vitest';
-import { runCluster } from '../run-cluster.js';
+import { runCluster } from '../run-cluster.ts';
 
 test('a kubelet requests the token 100 to 300 ms after it has seen the pod, as real kubelets do', () => {
   // One pod starts at a time, so each token request belongs to the last binding.

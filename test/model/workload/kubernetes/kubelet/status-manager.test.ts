@@ -1,7 +1,7 @@
 // @module-tag long
 import { pairs } from 'd3-array';
 import { expect, test } from 'vitest';
-import { runCluster } from '../run-cluster.js';
+import { runCluster } from '../run-cluster.ts';
 
 const DELAYED = { network: { members: { egress: { delay: '45ms' } } } };
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { KubeletRecord } from '../../../../../src/model/workload/kubernetes/records/kubelet-record.js';
-import type { WorkloadEnv } from '../../../../../src/model/workload/workload.js';
-import { runCluster } from '../run-cluster.js';
+import { KubeletRecord } from '../../../../../src/model/workload/kubernetes/records/kubelet-record.ts';
+import type { WorkloadEnv } from '../../../../../src/model/workload/workload.ts';
+import { runCluster } from '../run-cluster.ts';
 
 type Period = readonly [what: 'succeeds' | 'fails' | 'hangs' | 'idles', seconds: number];
 

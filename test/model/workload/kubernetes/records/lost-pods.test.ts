@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { runScenario } from '../../../../../src/run/index.js';
-import { resultWarnings } from '../../../../../src/run/measuring/result-warnings.js';
-import { OPTIONS, resolved } from '../../../../run/scenarios.js';
+import { runScenario } from '../../../../../src/run/index.ts';
+import { resultWarnings } from '../../../../../src/run/measuring/result-warnings.ts';
+import { OPTIONS, resolved } from '../../../../run/scenarios.ts';
 
 function run(workload: object, after: string, faults: readonly object[] = [], delay = '0ms') {
   const scenario = {
