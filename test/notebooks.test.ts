@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error: a plain script
-import { pythonOutputs } from '../scripts/notebooks/python.mjs';
+import { pythonOutputs } from '../scripts/notebooks/python.ts';
 // @ts-expect-error: a plain script
-import { codeCells, notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.mjs';
+import { codeCells, notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.ts';
 import { emptyFolder } from './cli/invoke.ts';
 
 interface Output {

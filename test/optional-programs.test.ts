@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { OPTIONAL_PROGRAMS, pathOf } from '../scripts/optional-programs.mjs';
+import { OPTIONAL_PROGRAMS, pathOf } from '../scripts/optional-programs.ts';
 import { emptyFolder } from './empty-folder.ts';
 import { execFile } from './processes.ts';
 

@@ -27,5 +27,5 @@ describe('a process that never ends', () => {
 });
 
 test('a test cannot start a program that is not listed as an optional program', () => {
-  expect(() => spawnSync('ruby', ['--version'])).toThrow('add it to scripts/optional-programs.mjs');
+  expect(() => spawnSync('ruby', ['--version'])).toThrow('add it to scripts/optional-programs.ts');
 });

@@ -88,4 +88,4 @@ jobs:
       - run: npm ci
       - run: node dist/main.js run hello
       - name: Compare the result with that of Linux
-        run: node scripts/check-build.mjs
+        run: node scripts/check-build.ts

@@ -52,7 +52,7 @@ jobs:
         with:
           node-version: 26
       - run: npm ci
-      - run: npm audit --json | node scripts/audit-bundled.mjs
+      - run: npm audit --json | node scripts/audit-bundled.ts
 
   govulncheck:
     strategy:

@@ -1,4 +1,4 @@
-# node scripts/random-scenarios.mjs --disks --count 20 --seed 174
+# node scripts/random-scenarios.ts --disks --count 20 --seed 174
 # Predict and measure them with --driver.
 
 - name: disk-174-01

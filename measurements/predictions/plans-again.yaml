@@ -1,4 +1,4 @@
-# node scripts/random-scenarios.mjs --plans --count 10 --seed 113
+# node scripts/random-scenarios.ts --plans --count 10 --seed 113
 - name: plan-113-01
   cluster:
     members:

@@ -1,4 +1,4 @@
-# node scripts/random-scenarios.mjs --plans --count 30 --seed 112
+# node scripts/random-scenarios.ts --plans --count 30 --seed 112
 - name: plan-112-01
   cluster:
     members:

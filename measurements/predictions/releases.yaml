@@ -1,5 +1,5 @@
 # First starts of Kubernetes 1.37 and 1.38 on etcd 3.6. Predict and measure those named -follow- with --proxy, and the others without.
-# Put the folder of scripts/build-kubernetes.mjs for the trial's release first on the PATH.
+# Put the folder of scripts/build-kubernetes.ts for the trial's release first on the PATH.
 
 - name: v1.37-all-10ms
   cluster: { members: 3, leader: m2 }

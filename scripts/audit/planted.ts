@@ -1,6 +1,6 @@
 /*
  * Mistakes to plant in the compiled code that writes sentences, to show that the auditor can fail. Each replaces one piece of text in
- * one file of `dist/`. scripts/audit-planted.mjs applies them to a copy of the build, one at a time.
+ * one file of `dist/`. scripts/audit-planted.ts applies them to a copy of the build, one at a time.
  */
 
 export type PlantedMistake = readonly [mistake: string, family: string, file: string, right: string, wrong: string];

@@ -1,6 +1,6 @@
 /*
  * The differential test itself (step.ts defines the terms): runs a sequence on both sides until they differ, and shrinks a sequence
- * that shows a difference. scripts/differential.mjs and the tests call it.
+ * that shows a difference. scripts/differential.ts and the tests call it.
  *
  * A *recording* is a sequence with the responses of real members. It is compared like real members, but needs no server.
  */

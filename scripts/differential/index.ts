@@ -1,4 +1,4 @@
-/* Re-exports everything that ../differential.mjs needs, so that Vite compiles the simulator only once. */
+/* Re-exports everything that ../differential.ts needs, so that Vite compiles the simulator only once. */
 
 export { mutants } from '../../src/checking/mutants/index.ts';
 export { isExecutable, Processes } from '../../src/tools/verify/real/processes.ts';

@@ -26,7 +26,7 @@ async function eventsOf(command: string): Promise<number> {
 }
 
 /**
- * Smaller versions of the commands in bench/commands.mjs. Their event counts do not depend on the machine, so a test can detect when a
+ * Smaller versions of the commands in bench/commands.ts. Their event counts do not depend on the machine, so a test can detect when a
  * command begins to do more work. The limits leave room for other random numbers. Lower them when a command becomes faster.
  */
 test.each([

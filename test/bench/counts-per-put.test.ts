@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { prepareWrites } from '../../bench/writes.mjs';
+import { prepareWrites } from '../../bench/writes.ts';
 
 const DIST = new URL('../../dist/', import.meta.url).href;
 

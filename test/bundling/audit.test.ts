@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { spawnSync } from '../processes.ts';
 
-const SCRIPT = fileURLToPath(new URL('../../scripts/audit-bundled.mjs', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../scripts/audit-bundled.ts', import.meta.url));
 const reportOn = (name: string) => ({ vulnerabilities: { [name]: { name, severity: 'high', via: ['other'] } } });
 
 test.each([

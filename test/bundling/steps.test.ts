@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { machineSize, runSteps } from '../../scripts/bundling/steps.mjs';
+import { machineSize, runSteps } from '../../scripts/bundling/steps.ts';
 import { emptyFolder } from '../empty-folder.ts';
 
 /** Runs two steps that both fail with the same error. @returns the result, and how many of the steps were started */

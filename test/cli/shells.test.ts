@@ -13,11 +13,11 @@ import cmdShim from 'cmd-shim';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a plain script
-import { allCommands, nameOf } from '../../scripts/docs/commands.mjs';
+import { allCommands, nameOf } from '../../scripts/docs/commands.ts';
 // @ts-expect-error: a plain script
-import { TRANSCRIPTS } from '../../scripts/docs/transcripts.mjs';
+import { TRANSCRIPTS } from '../../scripts/docs/transcripts.ts';
 // @ts-expect-error: a plain script
-import { pages } from '../../scripts/docs.mjs';
+import { pages } from '../../scripts/docs.ts';
 import { quotedFor } from '../../src/words/shell.ts';
 import { spawnSync } from '../processes.ts';
 import { emptyFolder, invoke, type Outcome } from './invoke.ts';

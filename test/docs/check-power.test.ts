@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { checkPowerTable, measuredWith } from '../../scripts/docs/check-power.mjs';
+import { checkPowerTable, measuredWith } from '../../scripts/docs/check-power.ts';
 // @ts-expect-error: a script without types
-import { repeatFound } from '../../scripts/mutation/repeat-found.mjs';
+import { repeatFound } from '../../scripts/mutation/repeat-found.ts';
 
 test('only found changes are repeated, and one that now survives or crashes is lost', async () => {
   const cases = [

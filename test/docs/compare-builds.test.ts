@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { changesBetween, reportLines } from '../../scripts/comparing/changes.mjs';
+import { changesBetween, reportLines } from '../../scripts/comparing/changes.ts';
 // @ts-expect-error: a script without types
-import { drawScenario } from '../../scripts/comparing/draw.mjs';
+import { drawScenario } from '../../scripts/comparing/draw.ts';
 // @ts-expect-error: a script without types
-import { changedDrill, drillOutcomeOf } from '../../scripts/comparing/drills.mjs';
+import { changedDrill, drillOutcomeOf } from '../../scripts/comparing/drills.ts';
 // @ts-expect-error: a script without types
-import { changedHeadline, headlineOf } from '../../scripts/comparing/headlines.mjs';
+import { changedHeadline, headlineOf } from '../../scripts/comparing/headlines.ts';
 // @ts-expect-error: a script without types
-import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.mjs';
+import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.ts';
 // @ts-expect-error: a script without types
-import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.mjs';
+import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.ts';
 import { compareCells } from '../../src/analysis/judging/comparison.ts';
 import { diagnose } from '../../src/tools/import/explain/diagnosis.ts';
 import { findingsIn, importCluster } from '../../src/tools/import/imported.ts';

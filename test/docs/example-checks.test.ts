@@ -9,7 +9,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a plain script
-import { pages } from '../../scripts/docs.mjs';
+import { pages } from '../../scripts/docs.ts';
 import { type Mutant, withMethod } from '../../src/checking/mutants/mutant.ts';
 import { builtInProperties } from '../../src/checking/properties.ts';
 import { mutantNamed } from '../../src/search/counterexample.ts';

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } fro
 import { dirname, extname, join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { recordSources, sourcesOf, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.mjs';
+import { recordSources, sourcesOf, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.ts';
 import { emptyFolder } from '../empty-folder.ts';
 
 /** Creates the given folders of results/, and an almost empty file or folder for each of their sources. */
@@ -41,7 +41,7 @@ test.each([
   ['src/search/core/random-walk.ts', 1],
   ['src/search/members/liveness-judge.ts', 1],
   ['src/checking/liveness.ts', 1],
-  ['scripts/mutation/sample.mjs', 1],
+  ['scripts/mutation/sample.ts', 1],
 ])('writing %s makes %i results stale, even if the project is in a hidden folder', (file, count) => {
   const root = projectWith(['check-power'], join(emptyFolder(), '.projects'));
   recordSources('check-power', root);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { pathOf } from '../../scripts/optional-programs.mjs';
+import { pathOf } from '../../scripts/optional-programs.ts';
 import { inShell } from '../cli/invoke.ts';
 import { spawnSync } from '../processes.ts';
 

@@ -2,11 +2,11 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error: a plain script
-import { RULE_SWEEPS, RULES } from '../../scripts/docs/published-rules.mjs';
+import { RULE_SWEEPS, RULES } from '../../scripts/docs/published-rules.ts';
 // @ts-expect-error: a plain script
-import { togetherOf, verdictOn } from '../../scripts/docs/rule-verdict.mjs';
+import { togetherOf, verdictOn } from '../../scripts/docs/rule-verdict.ts';
 // @ts-expect-error: a plain script
-import { figuresOf, judged } from '../../scripts/docs/rules.mjs';
+import { figuresOf, judged } from '../../scripts/docs/rules.ts';
 import { runScenario } from '../../src/run/index.ts';
 import { suites } from '../../src/tools/reproduce/index.ts';
 import { shippedScenario } from '../../src/tools/reproduce/runner.ts';

@@ -5,7 +5,7 @@ import { execFileSync } from '../processes.ts';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 it('the cross-platform build check passes on the current platform', () => {
-  const printed = execFileSync(process.execPath, [`${ROOT}scripts/check-build.mjs`], { encoding: 'utf8' });
+  const printed = execFileSync(process.execPath, [`${ROOT}scripts/check-build.ts`], { encoding: 'utf8' });
   expect(printed).toContain('gives the bytes');
 });
 

@@ -1,7 +1,7 @@
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
-import { pathOf } from '../../scripts/optional-programs.mjs';
+import { pathOf } from '../../scripts/optional-programs.ts';
 import { packRun } from '../../src/page/share/link.ts';
 import { STEP_DEADLINE_MS } from '../set-up/deadlines.ts';
 import { checkTagFor } from '../set-up/program-tags.ts';

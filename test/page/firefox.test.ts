@@ -6,7 +6,7 @@
 import { pathToFileURL } from 'node:url';
 import { launch, type Page } from 'puppeteer-core';
 import { expect, onTestFinished, test } from 'vitest';
-import { pathOf } from '../../scripts/optional-programs.mjs';
+import { pathOf } from '../../scripts/optional-programs.ts';
 import { STEP_DEADLINE_MS } from '../set-up/deadlines.ts';
 import { PLAYGROUND } from './chromium.ts';
 import { recorded } from './recorded.ts';

@@ -2,7 +2,7 @@
  * Draws short scenarios with a *mild* fault: one that hits a follower, and leaves the cluster its quorum and its leader. Such a fault
  * is often harmless, and often harms only the *party* that depends on that follower, such as a watcher or a small stream.
  *
- * harmless.test.ts, one-number.test.ts and scripts/harmless-study.mjs use these scenarios. m1 leads, and the mild fault hits m2.
+ * harmless.test.ts, one-number.test.ts and scripts/harmless-study.ts use these scenarios. m1 leads, and the mild fault hits m2.
  */
 
 import { fileURLToPath } from 'node:url';

@@ -8,7 +8,7 @@
 import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { pathOf } from '../../scripts/optional-programs.mjs';
+import { pathOf } from '../../scripts/optional-programs.ts';
 import { inShell } from '../cli/invoke.ts';
 import { commandsIn, copyOf, ROOT, releasesWith } from './released.ts';
 

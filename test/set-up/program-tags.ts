@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OPTIONAL_PROGRAMS } from '../../scripts/optional-programs.mjs';
+import { OPTIONAL_PROGRAMS } from '../../scripts/optional-programs.ts';
 
 /*
  * A test can use only the optional programs that its tags name. So a test that would fail on a machine without a program also fails
@@ -48,6 +48,6 @@ export function checkTagFor(file: string): void {
   const isOwn = command !== file && !searchPath().includes(dirname(file));
   if (isOwn || file === process.execPath || ALWAYS_INSTALLED.includes(command)) return;
   const [name] = Object.entries(OPTIONAL_PROGRAMS).find(([, { commands }]) => commands.includes(command)) ?? [];
-  if (name === undefined) throw new Error(`${command} may not be installed: add it to scripts/optional-programs.mjs`);
+  if (name === undefined) throw new Error(`${command} may not be installed: add it to scripts/optional-programs.ts`);
   if (!process.env[TAGS]?.split(' ').includes(name)) throw new Error(needsTag(command, name));
 }

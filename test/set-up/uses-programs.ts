@@ -1,5 +1,5 @@
 import { beforeAll, describe, test } from 'vitest';
-import { OPTIONAL_PROGRAMS } from '../../scripts/optional-programs.mjs';
+import { OPTIONAL_PROGRAMS } from '../../scripts/optional-programs.ts';
 import { execFileSync } from '../processes.ts';
 
 /* Tests with and without the tags that they need. Some must fail: ../optional-programs.test.ts runs them. */

@@ -1,5 +1,5 @@
 /*
- * Histories that a correct etcd made: runs of `check` on complete members, and recordings of scripts/record-histories.mjs.
+ * Histories that a correct etcd made: runs of `check` on complete members, and recordings of scripts/record-histories.ts.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,14 +1,14 @@
 // @module-tag long
 /*
  * Pins the headline of each sweep that etcdsim once got wrong. The rules that choose a headline interact, so a change that corrects
- * one sweep often spoils another. scripts/comparing/headlines.mjs has the sweeps, and says what is special about each.
+ * one sweep often spoils another. scripts/comparing/headlines.ts has the sweeps, and says what is special about each.
  */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a plain script
-import { FIXED_SWEEPS, headlineOf } from '../../../scripts/comparing/headlines.mjs';
+import { FIXED_SWEEPS, headlineOf } from '../../../scripts/comparing/headlines.ts';
 import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
 interface RightHeadline {

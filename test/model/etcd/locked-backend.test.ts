@@ -1,4 +1,4 @@
-/* Compares what a member answers during a defragmentation with the table that scripts/measure-locked-backend.mjs made on real etcd. */
+/* Compares what a member answers during a defragmentation with the table that scripts/measure-locked-backend.ts made on real etcd. */
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/* Compares a member's Status and metrics with those that scripts/measure-member-view.mjs read on real etcd. */
+/* Compares a member's Status and metrics with those that scripts/measure-member-view.ts read on real etcd. */
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';

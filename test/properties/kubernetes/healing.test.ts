@@ -1,9 +1,9 @@
 /* Checks the laws in convergence.ts and conservation.ts, on drawn scenarios and on those that once broke a law. */
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { choicesFor } from '../../../scripts/comparing/choices.mjs';
+import { choicesFor } from '../../../scripts/comparing/choices.ts';
 // @ts-expect-error: a script without types
-import { drawKubernetes } from '../../../scripts/comparing/draw-kubernetes.mjs';
+import { drawKubernetes } from '../../../scripts/comparing/draw-kubernetes.ts';
 import { Sometimes } from '../../seeds.ts';
 import { LONG_DEADLINE_MS } from '../../set-up/deadlines.ts';
 import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.ts';

@@ -7,7 +7,7 @@
  */
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { choicesFor } from '../../../scripts/comparing/choices.mjs';
+import { choicesFor } from '../../../scripts/comparing/choices.ts';
 import { runScenario } from '../../../src/run/index.ts';
 import { confidenceInterval, SIGNIFICANCE_LEVEL } from '../../../src/run/statistics/statistics.ts';
 import { OPTIONS, resolved } from '../../run/scenarios.ts';

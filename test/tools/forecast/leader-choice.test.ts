@@ -1,12 +1,12 @@
 /*
  * Compares the default forecaster with plain pick leader in clusters whose members differ. It uses some of the random
- * cases from scripts/leader-choice.mjs, and a few fixed cases.
+ * cases from scripts/leader-choice.ts, and a few fixed cases.
  */
 
 // @module-tag long
 import { describe, expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { drawCase, scoreCase } from '../../../scripts/leader-choice/cases.mjs';
+import { drawCase, scoreCase } from '../../../scripts/leader-choice/cases.ts';
 import { Streams } from '../../../src/engine/index.ts';
 import * as library from '../../../src/index.ts';
 

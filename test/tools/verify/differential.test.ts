@@ -22,7 +22,7 @@ import { execFile } from '../../processes.ts';
  */
 
 const FOLDER = fileURLToPath(new URL('recordings', import.meta.url));
-const SCRIPT = fileURLToPath(new URL('../../../scripts/differential.mjs', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../../scripts/differential.ts', import.meta.url));
 const FILES = readdirSync(FOLDER);
 
 const read = (file: string): Recording => JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));

@@ -6,7 +6,7 @@
 import { chmodSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { pathOf } from '../../../scripts/optional-programs.mjs';
+import { pathOf } from '../../../scripts/optional-programs.ts';
 import { until } from '../../../src/tools/verify/real/clock.ts';
 import { emptyFolder } from '../../cli/invoke.ts';
 import { invokeOn } from '../../cli/invoke-scenario.ts';

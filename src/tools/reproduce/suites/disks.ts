@@ -11,7 +11,7 @@ const SYNCS = verifiedRows('disks/syncs.json', 'all');
 /** These were drawn, predicted and measured after those corrections. */
 const DRAWN = verifiedRows('predictions/disks.json', []);
 
-/** Source: measurements/disks/syncs.json, and `node scripts/random-scenarios.mjs --disks`. */
+/** Source: measurements/disks/syncs.json, and `node scripts/random-scenarios.ts --disks`. */
 export const disks: Suite = {
   name: 'disks',
   summary: 'slow and failing disks at leaders and followers, also during snapshots, compactions and a new WAL file',

@@ -112,7 +112,7 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
   return { runs, figures };
 }
 
-/** Source: `node scripts/random-scenarios.mjs`, each run once, on etcd 3.4.23 and 3.5.30. */
+/** Source: `node scripts/random-scenarios.ts`, each run once, on etcd 3.4.23 and 3.5.30. */
 export const verify: Suite = {
   name: 'verify',
   summary: 'random scenarios with one or two faults, each run once on real etcd by etcdsim verify',

@@ -3,7 +3,7 @@ import { brotliDecompressSync } from 'node:zlib';
 import type { Diagnosis } from '../../../../src/tools/import/explain/diagnosis.ts';
 import type { Finding } from '../../../../src/tools/import/explain/finding.ts';
 
-/** What scripts/record-incidents.mjs has injected into a real cluster, and what the members logged. */
+/** What scripts/record-incidents.ts has injected into a real cluster, and what the members logged. */
 export interface Recorded {
   readonly name: string;
   readonly version: string;

@@ -8,7 +8,7 @@ import { SEEDS } from '../../../seeds.ts';
 import { excerptOf, linesOf, type Paste, singleLogs, wholeLogs } from './excerpts.ts';
 import { type Grade, grade, type Recorded, recordedIn } from './oracle.ts';
 
-/** Set ETCDSIM_INCIDENTS to use another file written by scripts/record-incidents.mjs. */
+/** Set ETCDSIM_INCIDENTS to use another file written by scripts/record-incidents.ts. */
 const INCIDENTS = recordedIn(process.env['ETCDSIM_INCIDENTS'] ?? new URL('real-incidents.json.br', import.meta.url));
 const EXCERPTS_EACH = 15;
 

@@ -1,0 +1,43 @@
+// instructions.ts runs this script under callgrind to count the machine instructions of some puts in the middle of a run.
+
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { loadavg, uptime } from 'node:os';
+import { libraryIn } from './library.ts';
+import { WRITES } from './writes.ts';
+
+const [dist, name, ...numbers] = process.argv.slice(2);
+const [before, counted] = numbers.map(Number);
+const { Observations, parseScenario, runScenario } = await libraryIn(dist);
+
+const scenario = parseScenario(`
+name: bench
+cluster: { members: 3, leader: m1, disk: { fsync: 1ms } }
+network: { members: { egress: { delay: 1ms } } }
+client: { balancer: round-robin }
+workload: ${WRITES[name].workload.replace(/(count|total): \d+/, `$1: ${2 * (before + counted)}`)}
+stop: { after: 10h }
+`);
+let puts = 0;
+const observations = new Observations();
+observations.subscribe('clients', ({ kind }) => {
+  if (kind === 'operation-ended' && ++puts % 1000 === 0) mark();
+});
+runScenario(scenario, { observations });
+
+/** Callgrind resets its counters when `uptime` is called, and dumps them when `loadavg` is called. */
+function mark() {
+  if (puts === before) {
+    instrument();
+    uptime();
+  } else if (puts === before + counted) {
+    loadavg();
+    process.exit(0);
+  }
+}
+
+/** Turns on instrumentation, which makes the program many times slower. Callgrind accepts commands only while the program is busy. */
+function instrument() {
+  spawn('sh', ['-c', `vgdb --pid=${process.pid} --max-invoke-ms=0 instrumentation on; touch on`], { stdio: 'ignore' });
+  while (!existsSync('on'));
+}

@@ -1,0 +1,10 @@
+// The main sweep with ten times as many cells.
+
+import { costOf } from './command.ts';
+import { sweepOf } from './delay-sweep.ts';
+
+export const rounds = 1;
+
+export function prepare({ dist }) {
+  return () => costOf('200 cells', dist, sweepOf(100));
+}

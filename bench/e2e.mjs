@@ -1,7 +1,0 @@
-// Speed of the whole stack: one client's sequential puts.
-
-import { prepareSpeed } from './writes.mjs';
-
-export const rounds = 15;
-
-export const prepare = ({ dist }) => prepareSpeed(dist, 'sequential');

@@ -1,0 +1,45 @@
+// Counts machine instructions per put with Valgrind. This takes a few minutes, but the count hardly depends on the machine's load.
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { amount } from './figures.ts';
+import { WRITES } from './writes.ts';
+
+/** After this many puts, V8 has finished optimising. */
+const PUTS_BEFORE = 30_000;
+const PUTS_COUNTED = 10_000;
+
+/** count-instructions.ts calls these two functions to mark the puts to be measured. */
+const CALLGRIND_FLAGS = ['--instr-atstart=no', '--zero-before=uv_uptime', '--dump-before=uv_loadavg'];
+/**
+ * Under valgrind, V8 would consider the program idle and shrink the young generation. Full collections are left out: they are
+ * so rare that they would add random noise to the count.
+ */
+const NODE_FLAGS = ['--single-threaded', '--min-semi-space-size=16', '--initial-old-space-size=1024'];
+
+export const rounds = 1;
+
+export function prepare({ dist }) {
+  if (spawnSync('valgrind', ['--version']).error !== undefined) throw new Error('valgrind is not installed');
+  return () =>
+    Object.keys(WRITES).map((name) =>
+      amount(`${name}: instructions per put`, 'instructions', instructionsPerPut(dist, name)),
+    );
+}
+
+function instructionsPerPut(dist, name) {
+  const file = join(import.meta.dirname, 'count-instructions.ts');
+  const program = [process.execPath, ...NODE_FLAGS, file, dist, name, PUTS_BEFORE, PUTS_COUNTED];
+  const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+  try {
+    const flags = ['--tool=callgrind', '--callgrind-out-file=counts', ...CALLGRIND_FLAGS];
+    const { status, stderr } = spawnSync('valgrind', [...flags, ...program], { cwd, encoding: 'utf8' });
+    if (status !== 0) throw new Error(`counting ended with exit code ${status}:\n${stderr}`);
+    const [, total] = /^totals: (\d+)/m.exec(readFileSync(join(cwd, 'counts.1'), 'utf8'));
+    return Math.round(Number(total) / PUTS_COUNTED);
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}

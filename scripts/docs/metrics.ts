@@ -1,0 +1,17 @@
+// The reference table of a run's metrics, generated from their declarations.
+
+import { markdownTable } from './results.ts';
+
+/** One line per metric. */
+export async function metricsTable() {
+  const { RUN_METRICS } = await import('../../src/run/measuring/metrics.ts');
+  return markdownTable(
+    ['metric', 'unit', 'better', 'what it is'],
+    RUN_METRICS.map(({ name, unit, better, isSpeed, help, sampled }) => [
+      `\`${name}\`${sampled ? ' (statistics)' : ''}`,
+      unit,
+      isSpeed ? `${better} (a speed)` : better,
+      help,
+    ]),
+  );
+}

@@ -1,0 +1,21 @@
+import { execFileSync } from 'node:child_process';
+import { pathOf } from '../optional-programs.ts';
+
+const TIMEOUT_MS = 600_000;
+
+/** Executes a notebook in its folder. @returns the outputs of each code cell */
+export function pythonOutputs(path) {
+  const python = pathOf('jupyter');
+  // The first import of pyplot may print a message about its font cache. In a notebook, that would be part of the output.
+  execFileSync(python, ['-c', 'import matplotlib.pyplot'], { stdio: 'ignore', timeout: TIMEOUT_MS });
+  const options = ['--to', 'notebook', '--execute', '--stdout', '--ExecutePreprocessor.record_timing=False'];
+  const executed = execFileSync(python, ['-m', 'nbconvert', ...options, path], {
+    encoding: 'utf8',
+    timeout: TIMEOUT_MS,
+    maxBuffer: 2 ** 26,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  return JSON.parse(executed)
+    .cells.filter((cell) => cell.cell_type === 'code')
+    .map((cell) => cell.outputs);
+}
