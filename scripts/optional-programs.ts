@@ -18,8 +18,18 @@ assert all(map(find_spec, ['ipykernel', 'nbconvert', 'pandas', 'matplotlib']))
 
 const TUNNEL = '-Urn --pid --fork --mount-proc ip link add tunnel type vxlan id 1 dstport 4789'.split(' ');
 
-/** optional-programs.d.mts explains the fields. */
-export const OPTIONAL_PROGRAMS = {
+export interface OptionalProgram {
+  /** The commands that a test with the program's tag may run. */
+  readonly commands: readonly string[];
+  /** The packages that .ci/run installs; empty if Debian has none. */
+  readonly debian: readonly string[];
+  /** npm or its scripts may start these commands, so they are not hidden from tests without the tag. */
+  readonly isUsedByNpm?: true;
+  /** Returns the program's path. By default, all commands must be on PATH. */
+  readonly find?: (commands: readonly string[]) => string | undefined;
+}
+
+export const OPTIONAL_PROGRAMS: Readonly<Record<string, OptionalProgram>> = {
   bash: {
     commands: 'bash sh awk cat cp dirname gzip head mkfifo mknod mktemp mv paste rm sed seq sleep tr'.split(' '),
     debian: ['bash', 'coreutils', 'gzip', 'mawk', 'sed'],
@@ -74,23 +84,25 @@ export const OPTIONAL_PROGRAMS = {
   zsh: { commands: ['zsh'], debian: ['zsh'] },
 };
 
-export function pathOf(name) {
-  const { commands, find = findAll } = OPTIONAL_PROGRAMS[name];
+/** Returns a program's path, or undefined if it is not installed. */
+export function pathOf(name: string): string | undefined {
+  const { commands, find = findAll } = OPTIONAL_PROGRAMS[name]!;
   return find(commands);
 }
 
-export function missingPrograms() {
+/** The names of the programs that are not installed. */
+export function missingPrograms(): readonly string[] {
   return Object.keys(OPTIONAL_PROGRAMS).filter((name) => pathOf(name) === undefined);
 }
 
 /** Whether Go is new enough for a module, and the module's dependencies are present. Tests download nothing. */
-function hasDependencies(cwd) {
+function hasDependencies(cwd: string): boolean {
   const env = { ...process.env, GOPROXY: 'off' };
   return spawnSync('go', ['mod', 'download'], { cwd, env, timeout: 60_000 }).status === 0;
 }
 
 /** Whether a user other than root may create namespaces, and read Node, the kubelet and this folder in them. */
-function canConfineKubelets() {
+function canConfineKubelets(): boolean {
   const [kubelet] = onPath('kubelet');
   if (kubelet === undefined) return false;
   const asNobody = process.getuid?.() === 0 ? ['--reuid=65534', '--regid=65534', '--clear-groups'] : [];
@@ -101,18 +113,18 @@ function canConfineKubelets() {
 }
 
 /** The path of the first command, if all are installed. */
-function findAll(commands) {
+function findAll(commands: readonly string[]): string | undefined {
   const paths = commands.map((command) => onPath(command)[0]);
   return paths.includes(undefined) ? undefined : paths[0];
 }
 
 /** Every executable with this name, in PATH order. */
-function onPath(command) {
+function onPath(command: string): string[] {
   const folders = (process.env.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
   return folders.map((folder) => join(folder, command)).filter(isExecutable);
 }
 
-function isExecutable(path) {
+function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
     return statSync(path).isFile();
