@@ -4,7 +4,7 @@
  */
 
 import { max } from 'd3-array';
-import { groupBy, optionValues } from '../engine/index.ts';
+import { optionValues } from '../engine/index.ts';
 import { kubeApiserverInit } from '../model/workload/kube-apiserver-init/index.ts';
 import type { ResolvedScenario } from '../scenario/config.ts';
 import { kubernetesVersion, MEASURED_DELAYS_US, measuredVersion } from '../scenario/kubernetes-release.ts';
@@ -45,7 +45,7 @@ export function extrapolationNote(scenario: ResolvedScenario): string {
 export function originNote(...scenarios: readonly ResolvedScenario[]): string {
   const versions = new Set(scenarios.flatMap((scenario) => kubernetesVersion(scenario) ?? []));
   const derived = [...versions].filter((version) => measuredVersion(version) !== version);
-  const clauses = [...groupBy(derived, measuredVersion)].map(([origin, own]) => {
+  const clauses = [...Map.groupBy(derived, measuredVersion)].map(([origin, own]) => {
     const [models, are] = own.length === 1 ? ['model', 'is'] : ['models', 'are'];
     return `the ${models} of Kubernetes ${listed(own)} ${are} derived from that of ${origin}, which was measured`;
   });

@@ -5,7 +5,6 @@
  * There are three kinds of label: `axisLabels` only abbreviates faults and named maps, `valueNames` gives stable names for data
  * files, and `readableLabels` shortens those further for tables and figures.
  */
-import { groupBy } from '../engine/index.ts';
 import { readYamlValue } from '../scenario/document.ts';
 import { isMap } from '../scenario/path.ts';
 import { listed } from '../words/list.ts';
@@ -99,7 +98,7 @@ const CHOICE_KEYS: readonly string[] = ['balancer', 'kind', 'variant'];
 
 /** Keys with the same nested map are named together: `m2 and m3 delay 50ms`. */
 function entriesLabel(entries: readonly (readonly [string, unknown])[]): string {
-  const groups = groupBy(entries, ([key, value]) => (isMap(value) ? JSON.stringify(value) : key));
+  const groups = Map.groupBy(entries, ([key, value]) => (isMap(value) ? JSON.stringify(value) : key));
   const parts = [...groups.values()].map((group) => {
     const [key, value] = group[0]!;
     if (typeof value === 'boolean') return value ? key : `no ${key}`;

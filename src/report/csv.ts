@@ -36,8 +36,7 @@ export function* csvPieces({ columns, rows }: NamedColumnsTable): Iterable<strin
   const escapedFields = new Map<ColumnValue, string>();
   const field = (value: ColumnValue): string => {
     if (typeof value === 'number') return numberText(value);
-    const text = escapedFields.get(value) ?? stringify([[value]], STYLE).slice(0, -1);
-    escapedFields.set(value, text);
+    const text = escapedFields.getOrInsertComputed(value, () => stringify([[value]], STYLE).slice(0, -1));
     return text;
   };
   const line = (values: readonly ColumnValue[]): string => `${values.map(field).join()}\n`;

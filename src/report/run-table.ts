@@ -4,7 +4,6 @@
  */
 
 import type { CellResult } from '../analysis/judging/cell.ts';
-import { groupBy } from '../engine/index.ts';
 import { missedFaultsOf, valueIn } from '../run/measuring/bounds.ts';
 import type { AxisColumn } from './axis-columns.ts';
 import type { Column, ColumnValue, Table } from './columns.ts';
@@ -41,7 +40,7 @@ export function runTable(runs: SweptRuns): Table {
 }
 
 function* rowsOf({ cells, axes, metrics }: SweptRuns): Iterable<readonly ColumnValue[]> {
-  for (const runs of groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()) {
+  for (const runs of Map.groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()) {
     const units = new Map<string, string>();
     for (const run of runs) for (const name in run.metrics) units.set(name, run.metrics[name]!.unit);
     const shown = [...units.keys()].sort().filter((name) => metrics?.includes(name) ?? true);

@@ -29,8 +29,7 @@ const kindsByScenario = new WeakMap<ResolvedScenario, MemberKinds>();
 /** @returns undefined if the scenario names its leader, if nobody led, or if it does not matter who did */
 export function firstElectionOf(scenario: ResolvedScenario, leader: string | undefined): FirstElection | undefined {
   if (scenario.cluster.leader !== undefined || leader === undefined) return undefined;
-  if (!kindsByScenario.has(scenario)) kindsByScenario.set(scenario, kindsInRun(scenario));
-  const kinds = kindsByScenario.get(scenario)!;
+  const kinds = kindsByScenario.getOrInsertComputed(scenario, () => kindsInRun(scenario));
   return kinds.length > 1 ? { leader, kinds } : undefined;
 }
 

@@ -8,7 +8,6 @@
  * [m1] and [m2, m3].
  */
 
-import { groupBy } from '../engine/index.ts';
 import { pickFirst } from '../model/client/balancers/pick-first.ts';
 import type { FaultConfig } from '../model/faults/config.ts';
 import type { HostConfig } from '../model/network/types.ts';
@@ -88,7 +87,7 @@ function kindsWith(scenario: ResolvedScenario, marksOf: (host: HostConfig) => re
   }
 
   const voters = votersOf(scenario).map(({ name }) => name);
-  return [...groupBy(voters, (voter) => groups[hosts.findIndex(({ name }) => name === voter)]).values()];
+  return [...Map.groupBy(voters, (voter) => groups[hosts.findIndex(({ name }) => name === voter)]).values()];
 }
 
 /** Gives equal values the same number. */

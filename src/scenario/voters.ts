@@ -1,4 +1,3 @@
-import { groupBy } from '../engine/index.ts';
 import { listed } from '../words/list.ts';
 import type { ResolvedScenario } from './config.ts';
 
@@ -18,7 +17,7 @@ export function voterWithShortestTimeout(scenario: Pick<ResolvedScenario, 'clust
 
 /** `m1 has 500 / 5000 ms; m2 and m3 have 100 / 1000 ms`. Undefined if all voters have the same heartbeat interval and election timeout. */
 export function differingTimeoutsText(scenario: Pick<ResolvedScenario, 'cluster'>): string | undefined {
-  const byTimeouts = groupBy(
+  const byTimeouts = Map.groupBy(
     votersOf(scenario),
     ({ raft }) => `${raft.heartbeatIntervalUs / 1000} / ${raft.electionTimeoutUs / 1000} ms`,
   );

@@ -11,7 +11,6 @@
  * and pick leader is better. With only the first two pairs of the three that were planned, it is `not-comparable`.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { valuesOf } from '../../run/measuring/bounds.ts';
 import { GOALS } from '../../run/measuring/metrics.ts';
 import type { PairedComparison } from '../../run/result.ts';
@@ -198,7 +197,7 @@ interface AxisOptions extends ComparedMetric {
 export function compareAlong(results: readonly CellResult[], options: AxisOptions): readonly AxisComparison[] {
   const { axis, reference, planned = results, maxError = 1 } = options;
   const keyOf = ({ cell }: Pick<CellResult, 'cell'>): string => JSON.stringify(cell);
-  const [resultsByCell, plannedByCell] = [groupBy(results, keyOf), groupBy(planned, keyOf)];
+  const [resultsByCell, plannedByCell] = [Map.groupBy(results, keyOf), Map.groupBy(planned, keyOf)];
 
   const sides = [];
   for (const [key, plannedRuns] of plannedByCell) {

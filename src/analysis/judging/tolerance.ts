@@ -7,7 +7,6 @@
  * Example: 90 % tolerates no failure in up to 9 runs, one in 10 to 19 runs, and two in 20.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { type Assertion, appliesTo, type MeasuredValues } from './assertions.ts';
 import { type FailedRun, failedRuns } from './judgement.ts';
 
@@ -56,11 +55,11 @@ export function judgeCells<Run extends MeasuredValues>(
   planned: readonly InCell[] = runs,
 ): CellsJudgement<Run> {
   const allFailed = failedRuns(assertion, runs);
-  const failedByCell = groupBy(allFailed, ({ run }) => cellKey(run));
-  const runsByCell = groupBy(runs, cellKey);
+  const failedByCell = Map.groupBy(allFailed, ({ run }) => cellKey(run));
+  const runsByCell = Map.groupBy(runs, cellKey);
   const tallies = new Map<string, CellTally>();
   const asserted = planned.filter((run) => appliesTo(assertion, run));
-  for (const [key, { length }] of groupBy(asserted, cellKey)) {
+  for (const [key, { length }] of Map.groupBy(asserted, cellKey)) {
     const failures = failedByCell.get(key)?.length ?? 0;
     const passes = (runsByCell.get(key)?.length ?? 0) - failures;
     tallies.set(key, { runs: length, passes, failures, tolerated: toleratedFailures(assertion, length) });

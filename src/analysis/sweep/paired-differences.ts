@@ -9,7 +9,6 @@
  * difference: pick leader minus round robin, at that delay and in that metric.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { valuesOf } from '../../run/measuring/bounds.ts';
 import type { DifferenceRow, LeastRow } from '../../run/result.ts';
 import { SIGNIFICANCE_LEVEL } from '../../run/statistics/statistics.ts';
@@ -122,11 +121,11 @@ function comparisonGroupsOf(results: readonly CellResult[], { axis, metrics }: C
     const { [axis]: _compared, ...others } = run.cell;
     return others;
   };
-  const runsByOtherAxes = groupBy(results, (run) => JSON.stringify(otherAxesOf(run)));
+  const runsByOtherAxes = Map.groupBy(results, (run) => JSON.stringify(otherAxesOf(run)));
 
   const groups: ComparisonGroup[] = [];
   for (const runs of runsByOtherAxes.values()) {
-    const runsByValue = groupBy(runs, ({ cell }) => cell[axis]!);
+    const runsByValue = Map.groupBy(runs, ({ cell }) => cell[axis]!);
     for (const metric of metrics) {
       // The unit is undefined if none of these runs has the metric.
       const unit = runs.find((run) => metric in run.metrics)?.metrics[metric]?.unit;

@@ -10,7 +10,6 @@
  * number of runs, so the cell is taken to 15 x 1.2 x 1.2 = 22 runs for the next look.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { valuesOf } from '../../run/measuring/bounds.ts';
 import { hasLowerBound } from '../../run/measuring/metrics.ts';
 import { confidenceInterval, type Interval } from '../../run/statistics/statistics.ts';
@@ -79,7 +78,7 @@ export function replicationsWanted(
  * @param results of all cells, in the order of the sweep
  */
 export function shortfalls(results: readonly CellResult[], precisions: readonly Precision[]): readonly Shortfall[] {
-  const resultsByCell = groupBy(results, ({ cell }) => JSON.stringify(cell));
+  const resultsByCell = Map.groupBy(results, ({ cell }) => JSON.stringify(cell));
   return [...resultsByCell.values()].flatMap((ofCell) => shortfallsOf(ofCell, precisions));
 }
 

@@ -6,7 +6,6 @@
  * the cell (15 ms, pick leader) is compared with (15 ms, round robin).
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { valuesOf } from '../../run/measuring/bounds.ts';
 import type { SweepRow } from '../../run/result.ts';
 import { quartiles } from '../../run/statistics/statistics.ts';
@@ -31,7 +30,7 @@ export function* summaries(
   cells: readonly CellResult[],
   { names, baseline }: SummaryOptions = {},
 ): Generator<SweepRow> {
-  const runsByCell = groupBy(cells, ({ cell }) => JSON.stringify(cell));
+  const runsByCell = Map.groupBy(cells, ({ cell }) => JSON.stringify(cell));
   for (const runs of runsByCell.values()) {
     const { cell } = runs[0]!;
     const baselineRuns = baseline && runsByCell.get(JSON.stringify({ ...cell, [baseline.axis]: baseline.value }));

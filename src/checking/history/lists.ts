@@ -1,8 +1,6 @@
 /** Adds a value to the list that the map holds for its key. */
 export function addTo<Key, Value>(groups: Map<Key, Value[]>, key: Key, value: Value): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, [value]);
-  else group.push(value);
+  groups.getOrInsert(key, []).push(value);
 }
 
 /** Counts the leading elements that meet the condition, by binary search. No later element may meet it. */

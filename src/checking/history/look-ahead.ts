@@ -5,7 +5,6 @@
  * Example: a read at revision 30 shows `a` with creation revision 5, mod revision 20 and version 4. So nothing deleted `a` from revision
  * 5 to 30, nothing wrote it from 21 to 30, and exactly three puts wrote it from 6 to 20.
  */
-import { groupBy } from '../../engine/index.ts';
 import { makesRevision, partsOf } from './etcd-operation.ts';
 import type { EtcdState } from './etcd-state.ts';
 import { describeKeys } from './etcd-words.ts';
@@ -28,7 +27,7 @@ export class LookAhead {
   constructor({ operations, shown, firstRevision }: LostWritesInput) {
     this.firstRevision = firstRevision;
     const dated = shown.filter(({ kv }) => kv.modRevision !== UNKNOWN).sort((a, b) => a.revision - b.revision);
-    this.shown = groupBy(dated, ({ kv }) => kv.key);
+    this.shown = Map.groupBy(dated, ({ kv }) => kv.key);
     const writes = operations.flatMap(({ op }) => (op.kind === 'answered' && makesRevision(op) ? op : []));
     for (const { request, response, revision } of writes.sort((a, b) => a.revision - b.revision)) {
       this.writes.push(revision);

@@ -9,7 +9,6 @@
  * A *witness* is the response or watch notification that contains a sighting. It is cited if the check fails. *Hidden* keys
  * were in the store before the history began. A state's `events` are the changes of the write that made it; the first state has none.
  */
-import { groupBy } from '../../engine/index.ts';
 import { ETCD_ERRORS, isMutation, type KeyValue } from '../../model/api/index.ts';
 import { type Compactions, compactionsAgainst } from './compactions.ts';
 import {
@@ -163,7 +162,7 @@ export class Sightings {
       if (observation.kind === 'created') next ??= observation.revision + 1;
       if (observation.kind === 'progress') addSilenceUpTo(observation.revision);
       if (observation.kind !== 'events') continue;
-      for (const [revision, events] of groupBy(observation.events, ({ kv }) => kv.modRevision)) {
+      for (const [revision, events] of Map.groupBy(observation.events, ({ kv }) => kv.modRevision)) {
         addSilenceUpTo(revision - 1);
         next = revision + 1;
         this.headers.push({ revision, atUs, witness });

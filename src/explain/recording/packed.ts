@@ -6,7 +6,6 @@
  */
 
 import type { Recording } from '../../run/recording/recording.ts';
-import { fromBase64Url, toBase64Url } from './base64-url.ts';
 import { thinnedRecording } from './thinned.ts';
 
 /** Takes the place of a column in the part that is written as JSON. */
@@ -49,7 +48,8 @@ export async function packData(data: unknown): Promise<string> {
   all.addVarint(head.length);
   all.addAll(head);
   all.addAll(columns.finished());
-  return toBase64Url(await pipeBytes(new CompressionStream('deflate-raw'), all.finished()));
+  const packed = await pipeBytes(new CompressionStream('deflate-raw'), all.finished());
+  return packed.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 export async function unpackRecording(text: string): Promise<Recording> {
@@ -57,7 +57,8 @@ export async function unpackRecording(text: string): Promise<Recording> {
 }
 
 export async function unpackData(text: string): Promise<unknown> {
-  const reader = new ByteReader(await pipeBytes(new DecompressionStream('deflate-raw'), fromBase64Url(text)));
+  const packed = Uint8Array.fromBase64(text, { alphabet: 'base64url' });
+  const reader = new ByteReader(await pipeBytes(new DecompressionStream('deflate-raw'), packed));
   const head = new TextDecoder().decode(reader.take(reader.readVarint()));
   const rest = JSON.parse(head) as unknown;
   return withColumns(rest, reader);

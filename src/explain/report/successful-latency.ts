@@ -6,7 +6,6 @@
 
 import { mean } from 'd3-array';
 import type { CellResult } from '../../analysis/judging/cell.ts';
-import { groupBy } from '../../engine/index.ts';
 import { meansText, meanText } from '../../report/numbers.ts';
 import type { MetricValue } from '../../run/result.ts';
 import { metricPhrase, metricTitle } from './metric-words.ts';
@@ -42,7 +41,7 @@ export function isChangedByFailures(runs: Runs, metric: string): boolean {
 }
 
 function byCell(runs: Runs): readonly Runs[] {
-  return [...groupBy(runs, ({ cell }) => JSON.stringify(cell)).values()];
+  return [...Map.groupBy(runs, ({ cell }) => JSON.stringify(cell)).values()];
 }
 
 /** A note for a table that lists a metric by its name and has no room for another column; empty unless failures change the metric. */

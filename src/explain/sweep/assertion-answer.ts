@@ -10,7 +10,6 @@ import type { CellResult } from '../../analysis/judging/cell.ts';
 import { missesUnanswered } from '../../analysis/judging/judgement.ts';
 import { lostWorkNote, withNote } from '../../analysis/judging/lost-work.ts';
 import { judgeCells } from '../../analysis/judging/tolerance.ts';
-import { groupBy } from '../../engine/index.ts';
 import { startsOverQuota } from '../../scenario/resolve.ts';
 import { capital, listed, sentences } from '../../words/list.ts';
 import { counted, countText } from '../../words/number.ts';
@@ -62,7 +61,7 @@ export function assertionAnswer(
   const assertions = all.filter((each) => isDecided(each) || fails(each));
   // A cell without any assertion neither passes nor fails.
   const asserted = grid.cells.filter((run) => assertions.some((each) => appliesTo(each, run)));
-  const judged = [...groupBy(asserted, ({ cell }) => JSON.stringify(cell)).values()].map(
+  const judged = [...Map.groupBy(asserted, ({ cell }) => JSON.stringify(cell)).values()].map(
     (runs): JudgedCell => ({ cell: runs[0]!.cell, runs, passes: !runs.some((run) => failedRuns.has(run)) }),
   );
   if ((judged.length < 2 || isPartial) && judged.every(({ passes }) => passes)) return undefined;
@@ -108,7 +107,7 @@ function failedCellsText(axes: readonly WordedAxis[], judged: readonly JudgedCel
   // With few lines, say where along the numeric axis each line fails.
   const xAxis = longestNumericAxis(axes, undefined);
   const otherAxes = axes.filter((axis) => axis !== xAxis);
-  const lines = [...groupBy(judged, ({ cell }) => settingsText(otherAxes, cell))];
+  const lines = [...Map.groupBy(judged, ({ cell }) => settingsText(otherAxes, cell))];
   if (xAxis !== undefined && lines.length <= MAX_NAMED && lines.length < judged.length) {
     return lines
       .filter(([, line]) => line.some(({ passes }) => !passes))

@@ -7,7 +7,6 @@
  */
 
 import { mean } from 'd3-array';
-import { groupBy } from '../../engine/index.ts';
 import type { Stack, StackFigureSpec } from '../../report/figures/stack-figure.ts';
 import { STAR_NOTE } from '../../report/numbers.ts';
 import { capital, listed, sentences } from '../../words/list.ts';
@@ -53,7 +52,7 @@ export function breakdownFigure(grid: Grid, layout: FigureLayout): StackFigureSp
   const allRows = [...new Set(cells.map(rowOf))];
   const rowNames = allRows.slice(0, MAX_ROWS);
   const { panels, note } = limitPanels([
-    ...groupBy(cells, nameBy(varied.filter(({ path }) => path === layout.panels))),
+    ...Map.groupBy(cells, nameBy(varied.filter(({ path }) => path === layout.panels))),
   ]);
   const stacksOf = (panelCells: readonly PlottedCell[]) =>
     rowNames.map((name) => panelCells.find((each) => rowOf(each) === name)).map((found) => found && stackOf(found));

@@ -1,7 +1,6 @@
 /* Collects a sweep's caveats about Kubernetes (start-notes.ts). Each caveat appears once, with the cells that it applies to. */
 
 import { max } from 'd3-array';
-import { groupBy } from '../../engine/index.ts';
 import type { ResolvedScenario } from '../../scenario/config.ts';
 import { pathsSetBy } from '../../scenario/sweep/cases.ts';
 import { capital, sentences } from '../../words/list.ts';
@@ -21,7 +20,7 @@ export function kubernetesNotes(grid: Grid): string {
 
   // Parse one scenario for each group of cells that agree in the relevant settings.
   const relevant = grid.scenario.axes.filter((axis) => pathsSetBy(axis).some((path) => RELEVANT_PATHS.test(path)));
-  const alike = groupBy(cells, ({ cell }) => JSON.stringify(relevant.map(({ path }) => cell[path])));
+  const alike = Map.groupBy(cells, ({ cell }) => JSON.stringify(relevant.map(({ path }) => cell[path])));
   const scenarios = new Map<GridCell, ResolvedScenario>();
   for (const group of alike.values()) {
     const scenario = scenarioIn(grid.scenario, group[0]!.cell);
@@ -32,7 +31,7 @@ export function kubernetesNotes(grid: Grid): string {
   // Prefix each distinct note with its cells, such as "with members = 5", unless it applies to all cells.
   const axes = grid.axes.filter(({ values }) => values.length > 1);
   const notesWithCells = (noteOf: (scenario: ResolvedScenario, cell: GridCell) => string): readonly string[] => {
-    const cellsByNote = groupBy([...scenarios.keys()], (cell) => noteOf(scenarios.get(cell)!, cell));
+    const cellsByNote = Map.groupBy([...scenarios.keys()], (cell) => noteOf(scenarios.get(cell)!, cell));
     return [...cellsByNote].map(([note, affected]) => {
       const where = note && describeCells(axes, affected, cells);
       return where === '' ? note : `${where}, ${note}`;

@@ -10,7 +10,6 @@
 
 import { extent, least } from 'd3-array';
 import type { CellResult } from '../../analysis/judging/cell.ts';
-import { groupBy } from '../../engine/index.ts';
 import type { FirstElection } from '../../run/start-conditions.ts';
 import { capital, listed, sentences } from '../../words/list.ts';
 import { counted } from '../../words/number.ts';
@@ -34,7 +33,7 @@ export function namedCellsOf(
   runs: readonly CellResult[],
   axes: readonly WordedAxis[],
 ): NamedCells<CellRuns & Pick<CellResult, 'cell'>> {
-  const byCell = groupBy(runs, ({ cell }) => JSON.stringify(cell));
+  const byCell = Map.groupBy(runs, ({ cell }) => JSON.stringify(cell));
   const cells = [...byCell.values()].map((own) => ({ cell: own[0]!.cell, runs: own }));
   const varied = axes.filter(({ values }) => values.length > 1);
   return { cells, where: (some) => describeCells(varied, some, cells) };
@@ -54,7 +53,7 @@ export function leaderNote<Cell extends CellRuns>(named: NamedCells<Cell>): stri
 /** Empty unless different kinds of member led the cells, or some kind never led. */
 export function leaderWarning<Cell extends CellRuns>({ cells, where, remedy }: NamedCells<Cell>): string {
   const elected = cells.filter((cell) => electionsIn(cell).length > 0);
-  const byKinds = [...groupBy(elected, (cell) => JSON.stringify(electionsIn(cell)[0]!.kinds)).values()];
+  const byKinds = [...Map.groupBy(elected, (cell) => JSON.stringify(electionsIn(cell)[0]!.kinds)).values()];
 
   // Unequal leaders come first, since they can pass for the effect of a setting.
   const unequal = byKinds.map(unequallyLed).find((pair) => pair !== undefined);
@@ -104,7 +103,7 @@ function unequallyLed<Cell extends CellRuns>(cells: readonly Cell[]): readonly C
 
 /** `m2 in one run and m3 in two runs`, or only `m3` if that member led every run. */
 function leadersText(cells: readonly CellRuns[]): string {
-  const byLeader = groupBy(cells.flatMap(electionsIn), ({ leader }) => leader);
+  const byLeader = Map.groupBy(cells.flatMap(electionsIn), ({ leader }) => leader);
   const names = [...byLeader.keys()].sort();
   if (names.length === 1) return names[0]!;
   return listed(names.map((name) => `${name} in ${counted(byLeader.get(name)!.length, 'run')}`));

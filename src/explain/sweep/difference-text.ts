@@ -7,7 +7,6 @@
 
 import { outcomeOf } from '../../analysis/judging/comparison.ts';
 import { isSignificant, withoutMisleadingInterval } from '../../analysis/statistics/many-comparisons.ts';
-import { groupBy } from '../../engine/index.ts';
 import type { AxisValues } from '../../report/axis-columns.ts';
 import { readableLabel, readableLabels, shortNames } from '../../report/cells.ts';
 import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from '../../report/csv.ts';
@@ -42,7 +41,7 @@ export function differenceText(
   color: Colors,
 ): string {
   const parts: string[] = [];
-  for (const [label, cellRows] of groupBy(rows, cellLabel)) {
+  for (const [label, cellRows] of Map.groupBy(rows, cellLabel)) {
     const metrics = [...new Set(cellRows.map(({ metric }) => metric))];
     const values = [...new Set(cellRows.map(({ value }) => value))];
     const rowFor = (value: string, metric: string) =>

@@ -9,7 +9,6 @@
  */
 
 import { greatest, max } from 'd3-array';
-import { groupBy } from '../../engine/index.ts';
 import { sharesScale, spansWideRange } from '../../report/figures/axis.ts';
 import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/figures/bar-figure.ts';
 import { sentences } from '../../words/list.ts';
@@ -49,7 +48,7 @@ function defaultCategoryAxis(
     (each) => each.values.length,
   );
   if (axis === undefined || series.hasBalancers) return axis;
-  const categories = [...groupBy(values, ({ cell }) => cell[axis.path]!).values()];
+  const categories = [...Map.groupBy(values, ({ cell }) => cell[axis.path]!).values()];
   return sharesScale(categories.map((own) => max(own, ({ interval }) => interval.mean)!)) ? axis : undefined;
 }
 
@@ -85,7 +84,7 @@ function groupedBars(
     });
     return { title, label, series };
   };
-  const { panels, note } = limitPanels([...groupBy(values, nameBy(roles.panels.filter((each) => each !== axis)))]);
+  const { panels, note } = limitPanels([...Map.groupBy(values, nameBy(roles.panels.filter((each) => each !== axis)))]);
 
   const longest = max(categories, (name) => name.length) ?? 0;
   return {
@@ -119,7 +118,7 @@ function rowBars(
     const bars = found.map((each) => (each ? { ...barOf(each), isBest: hasBest && isBest(each) } : 'missing'));
     return { title, label, series: [{ name: '', bars }] };
   };
-  const { panels, note } = limitPanels([...groupBy(values, nameBy(areSamples(grid, layout) ? [] : roles.panels))]);
+  const { panels, note } = limitPanels([...Map.groupBy(values, nameBy(areSamples(grid, layout) ? [] : roles.panels))]);
 
   return {
     categories,

@@ -4,7 +4,6 @@
  * A *grid* is one metric over all cells. Each axis has a *role* in the figure: x axis, series or panels (figure-layout.ts).
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { spansWideRange, suitsLogScale } from '../../report/figures/axis.ts';
 import type { PaperFigure } from '../../report/figures/figure.ts';
 import type { HeatMapSpec } from '../../report/figures/heat-map.ts';
@@ -70,14 +69,14 @@ function lineFigure(grid: Grid, { title, label, values, layout, areRatios }: Plo
   const seriesAxes = roles.series ? [roles.series] : [];
   // Randomly sampled cells differ in all axes at once, so they are drawn as dots.
   const isScatter =
-    values.length > 1 && groupBy(values, nameBy([...seriesAxes, ...roles.panels])).size === values.length;
+    values.length > 1 && Map.groupBy(values, nameBy([...seriesAxes, ...roles.panels])).size === values.length;
   if (isScatter) {
     const { legendAxes, scatterAxis = along } = scatterRoles(grid, layout, roles);
     const dots = (group: readonly GridCell[]) => dotsOf(scatterAxis, group, (cell) => nameBy(legendAxes)({ cell }));
     const series = dots(values);
     if (series.length <= MAX_LINES && !layout.panels) return { ...frameOf(scatterAxis), series };
     const panels = layout.panels
-      ? [...groupBy(values, nameBy(axes.filter(({ path }) => path === layout.panels)))].map(([title, group]) => ({
+      ? [...Map.groupBy(values, nameBy(axes.filter(({ path }) => path === layout.panels)))].map(([title, group]) => ({
           title,
           series: dots(group),
         }))
@@ -87,14 +86,14 @@ function lineFigure(grid: Grid, { title, label, values, layout, areRatios }: Plo
 
   // Otherwise each panel has one line per value of the series axis.
   const lineNameOf = nameBy([...seriesAxes, ...roles.panels]);
-  const runsByLine = groupBy(grid.cells, lineNameOf);
+  const runsByLine = Map.groupBy(grid.cells, lineNameOf);
   const seriesOf = (cells: readonly GridCell[]) =>
-    [...groupBy(cells, nameBy(seriesAxes))].flatMap(([name, group]) => [
+    [...Map.groupBy(cells, nameBy(seriesAxes))].flatMap(([name, group]) => [
       withGaps(lineOf(along, name, group), along, runsByLine.get(lineNameOf(group[0]!))),
       ...measuredSeries(grid, along, [name, group]),
     ]);
   if (roles.panels.length === 0 || values.length === 0) return { ...frameOf(along), series: seriesOf(values) };
-  const panels: readonly LinePanel[] = [...groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
+  const panels: readonly LinePanel[] = [...Map.groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
     title,
     series: seriesOf(group),
   }));
@@ -131,7 +130,7 @@ function heatMap(_grid: Grid, { title, label, values, layout, areRatios }: Plott
   };
   const [x, y] = [tileAxis(roles.x!), tileAxis(roles.series!)];
   const { panels: maps, note } = limitPanels(
-    [...groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
+    [...Map.groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
       title,
       tiles: group.map(({ cell, interval }) => ({ ...interval, column: x.indexOf(cell), row: y.indexOf(cell) })),
     })),
@@ -178,7 +177,7 @@ function measuredSeries(
   [name, group]: readonly [string, readonly GridCell[]],
 ): readonly FigureSeries[] {
   const measured = group.filter((each) => each.measured !== undefined);
-  return [...groupBy(measured, ({ cell }) => isHeldOut?.(cell) === true)].map(([hasDots, cells]) => ({
+  return [...Map.groupBy(measured, ({ cell }) => isHeldOut?.(cell) === true)].map(([hasDots, cells]) => ({
     name: `${name}, ${hasDots ? 'measured and held out' : 'measured'}`,
     points: cells.map(({ cell, measured }) => [numberOf(along, cell[along.path]), measured!] as const),
     measured: true,

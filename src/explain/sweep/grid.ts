@@ -11,7 +11,6 @@ import { omitsUnanswered } from '../../analysis/judging/cut-short.ts';
 import { meaningIn } from '../../analysis/judging/metric-meaning.ts';
 import { compareRuns } from '../../analysis/judging/paired-runs.ts';
 import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.ts';
-import { groupBy } from '../../engine/index.ts';
 import { censoringText, decimalsFor, groupsText, misleadingMeanText, unitSuffix } from '../../report/numbers.ts';
 import { missedFaultsOf } from '../../run/measuring/bounds.ts';
 import { settingsOfCell } from '../../scenario/sweep/cell-settings.ts';
@@ -59,7 +58,7 @@ const MAX_COLUMNS = 4;
 
 /** The metric's mean in each cell, in the order of the sweep. */
 export function gridCells({ cells, metric, measured }: Grid): readonly GridCell[] {
-  return [...groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()].flatMap((group) => {
+  return [...Map.groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()].flatMap((group) => {
     const { cell } = group[0]!;
     if (!group.some(({ metrics }) => metric in metrics)) return [];
     const interval = estimateOf(group, { metric, unit: unitOf({ cells: group, metric }) });
@@ -73,7 +72,7 @@ const MAX_NAMED = 2;
 /** `With pick leader, 4 of 4 did not finish.` Empty if every run has an exact value. */
 export function unfinishedText(grid: Grid, cells = gridCells(grid)): string {
   const axes = grid.axes.filter(({ values }) => values.length > 1);
-  const texts = [...groupBy(cells, ({ interval }) => censoringText(interval))].flatMap(([what, group]) => {
+  const texts = [...Map.groupBy(cells, ({ interval }) => censoringText(interval))].flatMap(([what, group]) => {
     if (what === '') return [];
     const { cell: first } = group[0]!;
     const common = axes.filter(({ path }) => group.every(({ cell }) => cell[path] === first[path]));
@@ -176,7 +175,7 @@ export function gridTable(
     return withDetails({ text, run }, { successful, measured: found.measured?.toFixed(decimals) ?? '' });
   };
 
-  const cellsByRow = groupBy(all, ({ cell }) => JSON.stringify(rowAxes.map(({ path }) => cell[path])));
+  const cellsByRow = Map.groupBy(all, ({ cell }) => JSON.stringify(rowAxes.map(({ path }) => cell[path])));
   const rows = [...cellsByRow.values()].map((group): SectionRow => {
     const labels = rowAxes.map((axis) => labelOf(axis, group[0]!.cell[axis.path]));
     const found = columns.map((value) => group.find(({ cell }) => !columnAxis || cell[columnAxis.path] === value));
@@ -209,7 +208,7 @@ export function bestCellsOf(
   const { better } = meaningIn(cells, metric);
   if (compared === undefined || better === 'neither') return new Map();
   const sign = better === 'higher' ? -1 : 1;
-  const groups = groupBy(all, ({ cell }) => JSON.stringify({ ...cell, [compared.path]: '' }));
+  const groups = Map.groupBy(all, ({ cell }) => JSON.stringify({ ...cell, [compared.path]: '' }));
   return new Map(
     [...groups.values()].flatMap((group) => {
       const ranked = group.filter(({ interval }) => !interval.notInjected);

@@ -8,7 +8,6 @@
 
 import { sum } from 'd3-array';
 import type { CellResult } from '../../analysis/judging/cell.ts';
-import { groupBy } from '../../engine/index.ts';
 import type { AxisColumn } from '../../report/axis-columns.ts';
 import type { Table } from '../../report/columns.ts';
 import { type CdfPanel, cdfFigure, cdfOf } from '../../report/figures/cdf.ts';
@@ -56,9 +55,9 @@ function panelsOf(swept: SweptScenario): readonly CdfPanel[] {
   const { grid } = analysisOf(swept);
   const { layout = {} } = swept;
   const { series, panels } = cdfRoles(grid.axes, layout, grid.compared?.path);
-  return [...groupBy(swept.cells, nameBy(panels))].map(([title, runs]) => ({
+  return [...Map.groupBy(swept.cells, nameBy(panels))].map(([title, runs]) => ({
     title,
-    lines: [...groupBy(runs, nameBy(series ? [series] : []))].map(([name, own]) => ({
+    lines: [...Map.groupBy(runs, nameBy(series ? [series] : []))].map(([name, own]) => ({
       name,
       runs: own.map((run) => histogramOf(run, layout.cdf)),
       failedShare: failedShareOf(own, layout.cdf),
@@ -93,7 +92,7 @@ export function unansweredText(runs: readonly Pick<CellResult, 'metrics'>[]): st
 /** `cdf.csv`: one row for each cell and each latency that occurs in it. */
 export function cdfTable({ cells, layout }: SweptScenario, axes: readonly AxisColumn[]): Table {
   function* rows() {
-    for (const runs of groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()) {
+    for (const runs of Map.groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()) {
       const histograms = runs.map((run) => histogramOf(run, layout?.cdf));
       const counts = pooled(histograms);
       const cell = axes.map(({ valueIn }) => valueIn(runs[0]!.cell));

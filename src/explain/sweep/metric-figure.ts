@@ -5,7 +5,6 @@
  * gives less throughput. Without such an axis, the cells are dots.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import type { PanelFigureSpec } from '../../report/figures/line-figure.ts';
 import { unitSuffix } from '../../report/numbers.ts';
 import type { FigureSeries } from '../../run/result.ts';
@@ -51,9 +50,9 @@ export function metricFigure(
     runs: cells.flatMap((each) => (each.dots ?? []).map((value) => [xOf(each), value] as const)),
   });
   const limited = limitPanels(
-    [...groupBy(drawn, nameBy(roles.panels))].map(([name, cells]) => ({
+    [...Map.groupBy(drawn, nameBy(roles.panels))].map(([name, cells]) => ({
       title: name,
-      series: [...groupBy(cells, nameBy(roles.series ? [roles.series] : []))].map(seriesOf),
+      series: [...Map.groupBy(cells, nameBy(roles.series ? [roles.series] : []))].map(seriesOf),
     })),
   );
 

@@ -1,6 +1,5 @@
 /* Turns the cells of a sweep into chart points. `along` is the numeric axis used as x. */
 
-import { groupBy } from '../../engine/index.ts';
 import type { FigureSeries } from '../../run/result.ts';
 import type { WordedAxis } from './axis-words.ts';
 
@@ -24,7 +23,7 @@ export function dotsOf(
   cells: readonly CellValue[],
   nameOf: (cell: CellValue['cell']) => string,
 ): readonly FigureSeries[] {
-  return [...groupBy(cells, ({ cell }) => nameOf(cell))].map(([name, own]) => ({
+  return [...Map.groupBy(cells, ({ cell }) => nameOf(cell))].map(([name, own]) => ({
     name,
     hasDots: true,
     ...marksOf(along, own),

@@ -24,7 +24,6 @@ import {
 } from '../../analysis/judging/comparison.ts';
 import { harmMetricsOf, isLarge, LATENCIES, rankOf } from '../../analysis/judging/harm.ts';
 import { meaningIn } from '../../analysis/judging/metric-meaning.ts';
-import { groupBy } from '../../engine/index.ts';
 import { parseMetric } from '../../run/measuring/metric-key.ts';
 import type { Censoring } from '../../run/result.ts';
 import type { WordedAxis } from './axis-words.ts';
@@ -79,8 +78,7 @@ const comparisons = new WeakMap<SweptScenario, readonly SweepComparison[]>();
  * @returns nothing if no two cells differ in one axis alone, as in a sweep of samples
  */
 export function comparisonsOf(swept: SweptScenario): readonly SweepComparison[] {
-  if (!comparisons.has(swept)) comparisons.set(swept, compareMetrics(swept));
-  return comparisons.get(swept)!;
+  return comparisons.getOrInsertComputed(swept, () => compareMetrics(swept));
 }
 
 function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
@@ -271,13 +269,13 @@ function findingsOf(all: readonly AxisComparison[], factorKind: FactorKind): rea
   const rows = exercised.length > 0 ? exercised : all;
 
   const findings: Finding[] = [];
-  const byResult = [...groupBy(rows, ({ outcome }) => resultText(outcome)).values()];
+  const byResult = [...Map.groupBy(rows, ({ outcome }) => resultText(outcome)).values()];
   // That nothing changed in most cells must not hide the one in which something did.
   const hasDifference = rows.some(({ outcome }) => showsDifference(outcome));
   const importance = (own: readonly AxisComparison[]): number =>
     hasDifference && own[0]!.outcome.kind === 'identical' ? -Number.MAX_VALUE : importanceOf(own);
   for (const sameResult of byResult.sort((a, b) => importance(b) - importance(a))) {
-    const byValue = [...groupBy(sameResult, ({ value }) => value).values()];
+    const byValue = [...Map.groupBy(sameResult, ({ value }) => value).values()];
     const isSeparate = isNotable(sameResult[0]!.outcome) && byValue.length <= MAX_SEPARATE_VALUES;
     const found = (isSeparate ? byValue : [sameResult]).map((own) => findingOf(own, factorKind));
     findings.push(...found.sort((a, b) => absoluteDifference(b.largest) - absoluteDifference(a.largest)));
@@ -300,7 +298,7 @@ function showsDifference(outcome: Outcome): boolean {
  */
 function importanceOf(rows: readonly AxisComparison[]): number {
   const { outcome } = rows[0]!;
-  const cells = max(groupBy(rows, ({ value }) => value).values(), (own) => own.length)!;
+  const cells = max(Map.groupBy(rows, ({ value }) => value).values(), (own) => own.length)!;
   const isWin = outcome.kind === 'different' && outcome.winner === 'cell';
   const rank = cells + (isWin ? 0.5 : 0);
   return isNotable(outcome) ? rank : -1 / rank;

@@ -18,7 +18,6 @@ import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.ts
 import { levelAcrossMetrics, withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.ts';
 import { balancerAxisOf, DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
 import { pairedDifferences } from '../../analysis/sweep/paired-differences.ts';
-import { groupBy } from '../../engine/index.ts';
 import type { Cell } from '../../report/cells.ts';
 import { valuesOf } from '../../report/cells.ts';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.ts';
@@ -323,9 +322,11 @@ function meansOf(
   axis: string | undefined,
 ): readonly ReadonlyMap<string, Estimate>[] {
   const measured = cells.filter(({ metrics }) => metric in metrics);
-  const groups = groupBy(measured, ({ cell }) => (axis === undefined ? '' : JSON.stringify({ ...cell, [axis]: '' })));
+  const groups = Map.groupBy(measured, ({ cell }) =>
+    axis === undefined ? '' : JSON.stringify({ ...cell, [axis]: '' }),
+  );
   return [...groups.values()].map((group) => {
-    const values = groupBy(group, ({ cell }) => (axis === undefined ? JSON.stringify(cell) : cell[axis]!));
+    const values = Map.groupBy(group, ({ cell }) => (axis === undefined ? JSON.stringify(cell) : cell[axis]!));
     return new Map([...values].map(([value, own]) => [value, estimateOf(own, { metric, unit: '' })]));
   });
 }
@@ -384,7 +385,7 @@ export function comparableAxes(
 ): readonly SweepAxis[] {
   const distinct = [...new Map(cells.map(({ cell }) => [JSON.stringify(cell), cell])).values()];
   return axes.filter(({ path }) => {
-    const others = groupBy(distinct, (cell) => JSON.stringify({ ...cell, [path]: '' }));
+    const others = Map.groupBy(distinct, (cell) => JSON.stringify({ ...cell, [path]: '' }));
     // If each value has one cell while other axes vary, two samples only happen to have drawn the same from a short list.
     const isSampled = others.size > 1 && valuesOf(cells, path).length === distinct.length;
     return others.size < distinct.length && !isSampled;

@@ -15,7 +15,6 @@
 import { max } from 'd3-array';
 import type { AxisComparison } from '../../analysis/judging/comparison.ts';
 import type { Estimate } from '../../analysis/statistics/estimate.ts';
-import { groupBy } from '../../engine/index.ts';
 import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.ts';
 import { countText } from '../../words/number.ts';
 import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from '../report/successful-latency.ts';
@@ -77,7 +76,7 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   const { grid, axis, otherAxes, rows, factorKind, reference, hiddenRows } = comparison;
 
   // A line has the cells that differ in the compared axis alone. Those that the summary quotes are always shown.
-  const all = [...groupBy(rows, ({ cell }) => JSON.stringify(otherAxes.map(({ path }) => cell[path]))).values()];
+  const all = [...Map.groupBy(rows, ({ cell }) => JSON.stringify(otherAxes.map(({ path }) => cell[path]))).values()];
   const withAnyOf = (some: readonly AxisComparison[]) => all.filter((line) => line.some((row) => some.includes(row)));
   const wanted = hiddenRows ? withAnyOf(hiddenRows) : all;
   const kept = [...new Set([...withAnyOf(quotedRows(comparison)), ...wanted])].slice(0, MAX_LINES);

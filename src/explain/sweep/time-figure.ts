@@ -6,7 +6,6 @@
  */
 
 import type { CellResult } from '../../analysis/judging/cell.ts';
-import { groupBy } from '../../engine/index.ts';
 import { spansWideRange } from '../../report/figures/axis.ts';
 import type { LinePanel, PanelFigureSpec } from '../../report/figures/line-figure.ts';
 import { missedFaultsOf } from '../../run/measuring/bounds.ts';
@@ -83,7 +82,7 @@ export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayou
     return { title, series: lines, faults: [...faults.values()].sort((a, b) => a.fromSec - b.fromSec) };
   };
   const panelAxes = grid.axes.filter((axis) => axis !== series && axis.values.length > 1);
-  const { panels, note } = limitPanels([...groupBy(runs, nameBy(panelAxes))].map(panelOf));
+  const { panels, note } = limitPanels([...Map.groupBy(runs, nameBy(panelAxes))].map(panelOf));
 
   const quantity = figureTitle(metric, titleIn(grid.cells, metric));
   const isLatency = declarationOf(metric)?.unit === 'ms';

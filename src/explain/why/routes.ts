@@ -47,9 +47,7 @@ export function routesOf(recording: Recording): readonly Route[] {
     if (error[row] !== -1 || !isCounted(row)) continue;
     // The key packs the kind's index and, in its lowest bit, whether the call went through the leader.
     const key = kind[row]! * 2 + (isThroughLeader(recording, row) ? 1 : 0);
-    const rows = byRoute.get(key);
-    if (rows === undefined) byRoute.set(key, [row]);
-    else rows.push(row);
+    byRoute.getOrInsert(key, []).push(row);
   }
   const latencyUs = (row: number): number => endedUs[row]! - issuedUs[row]!;
   return [...byRoute]

@@ -41,8 +41,7 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, observer: Po
   const subconnections = subconnectionViews(guard);
   const envs = new WeakMap<PolicyEnv, PolicyEnv>();
   const viewOf = (env: PolicyEnv): PolicyEnv => {
-    if (!envs.has(env)) envs.set(env, envView(env, guard, observer));
-    return envs.get(env)!;
+    return envs.getOrInsertComputed(env, () => envView(env, guard, observer));
   };
   return {
     name: policy.name,

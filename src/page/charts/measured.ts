@@ -31,11 +31,7 @@ export function measuredWith(
 ): readonly MeasuredOverlay[] {
   const conditions = conditionsOf(settings);
   return experiments.flatMap((experiment) => {
-    let overlays = cache.get(experiment);
-    if (overlays === undefined) {
-      overlays = overlaysByConditions(experiment);
-      cache.set(experiment, overlays);
-    }
+    const overlays = cache.getOrInsertComputed(experiment, () => overlaysByConditions(experiment));
     return overlays.get(conditions) ?? [];
   });
 }

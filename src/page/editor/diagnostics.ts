@@ -2,7 +2,6 @@
 import { type Diagnostic, linter, setDiagnosticsEffect } from '@codemirror/lint';
 import { type EditorState, type Extension, StateField, type Transaction } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
-import { groupBy } from '../../engine/index.ts';
 import { readScenario } from '../../explain/read-scenario.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 
@@ -98,7 +97,7 @@ const messages = StateField.define<DecorationSet>({
   update(shown, transaction) {
     const found = diagnosticsIn(transaction);
     if (found === undefined) return shown.map(transaction.changes);
-    const byLineEnd = groupBy(found, ({ from }) => transaction.state.doc.lineAt(from).to);
+    const byLineEnd = Map.groupBy(found, ({ from }) => transaction.state.doc.lineAt(from).to);
     const widgets = [...byLineEnd].map(([to, problems]) =>
       Decoration.widget({ widget: new LineMessages(problems.slice(0, MAX_MESSAGES_PER_LINE)), side: 1 }).range(to),
     );

@@ -2,7 +2,6 @@
  * Encodes a run for a shareable URL, and decodes such links, which are untrusted. The *packed* form is a format digit,
  * followed by base64url(deflate(JSON)) of [version, atS, text, pinned?, question?, hidesAnswer?, sweep?].
  */
-import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.ts';
 import { withWritten } from '../../explain/sentence/splice.ts';
 import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
 import { namedFiles, parseScenario } from '../../scenario/parse.ts';
@@ -64,7 +63,7 @@ export async function packRun(run: SharedRun): Promise<string> {
   const content = JSON.stringify([version, Math.round(atS * 1000) / 1000, text, ...more]);
   const bytes = new TextEncoder().encode(content);
   const packed = await readAll(through(bytes, new CompressionStream('deflate')), Number.POSITIVE_INFINITY);
-  return FORMAT + toBase64Url(packed);
+  return FORMAT + packed.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** @throws BadLink if it is damaged, too large, from a later version, or names files */
@@ -91,7 +90,10 @@ const DAMAGED = 'This link is damaged. Perhaps its end was cut off when it was c
 
 async function unpackText(base64: string): Promise<string> {
   try {
-    const stream = through(fromBase64Url(base64), new DecompressionStream('deflate'));
+    const stream = through(
+      Uint8Array.fromBase64(base64, { alphabet: 'base64url' }),
+      new DecompressionStream('deflate'),
+    );
     return new TextDecoder('utf-8', { fatal: true }).decode(await readAll(stream, MAX_CONTENT_BYTES));
   } catch (error) {
     throw error instanceof BadLink ? error : new BadLink(DAMAGED);

@@ -185,11 +185,7 @@ export function flightShapes(drawn: readonly DrawnFlight[]): readonly FlightShap
     const { from, kind } = flight.way;
     const isQuiet = kind === 'heartbeat';
     const key = `${from.kind === 'client' ? 'client' : from.number}${isQuiet ? ' quiet' : ''}`;
-    let shape = shapes.get(key);
-    if (shape === undefined) {
-      shape = { key, from, isQuiet, dots: '', tails: '' };
-      shapes.set(key, shape);
-    }
+    const shape = shapes.getOrInsertComputed(key, () => ({ key, from, isQuiet, dots: '', tails: '' }));
     const radius = RADII[kind];
     const length = Math.hypot(head.x - tail.x, head.y - tail.y);
     if (length >= 1) {

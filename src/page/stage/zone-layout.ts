@@ -78,8 +78,7 @@ function sitesOf({ members, clients, isStacked, zoneOf, zones }: LayoutInput): r
   const siteOf = (host: string): Site => {
     const zone = zoneOf(host);
     const key = zone === undefined ? `host ${host}` : `zone ${zone}`;
-    const site = sites.get(key) ?? { zone, members: [], clients: [] };
-    sites.set(key, site);
+    const site = sites.getOrInsertComputed(key, () => ({ zone, members: [], clients: [] }));
     return site;
   };
   for (const host of members) siteOf(host).members.push(host);

@@ -3,7 +3,6 @@
  * has begun. Example: `put_latency_p99` is offered as "Write latency, p99", among the key metrics.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { metricPhrase, metricTitle } from '../../explain/report/metric-words.ts';
 import { BREAKDOWN_TITLES } from '../../explain/why/breakdown.ts';
 import { parseMetric } from '../../run/measuring/metric-key.ts';
@@ -23,7 +22,7 @@ export const isMetricName = (text: string): boolean => /^\w[^,*\p{C}]*$/u.test(t
 export function offeredMetrics(names: Iterable<string>, asked: string | undefined): readonly OfferedMetric[] {
   const ordered = inReadingOrder([...names].filter(isMetricName));
   const distinct = [...new Set(asked === undefined ? ordered : [asked, ...ordered])];
-  const byTitle = groupBy(distinct, titleOf);
+  const byTitle = Map.groupBy(distinct, titleOf);
   return distinct.map((name) => {
     const title = titleOf(name);
     const isUsualStatistic = ['mean', 'p99'].includes(parseMetric(name).statistic ?? 'mean');

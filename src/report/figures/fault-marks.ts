@@ -6,7 +6,6 @@
  * more than twelve steps, neighbours share a label instead, which counts those that it cannot name.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import type { ShadedFault } from '../../run/measuring/outcomes.ts';
 import type { LegendKey, Plot } from './chart.ts';
 import { lineAt, px, TROUBLE, textAt, textWidth } from './figure-frame.ts';
@@ -82,7 +81,7 @@ interface StepMark {
 }
 
 function stepsOf(faults: readonly ShadedFault[]): readonly StepMark[] {
-  return [...groupBy(faults, ({ fromSec }) => fromSec)].map(([atSec, own]) => ({
+  return [...Map.groupBy(faults, ({ fromSec }) => fromSec)].map(([atSec, own]) => ({
     name: shortNames(own)
       .map(({ text }) => text)
       .join(', '),
@@ -94,7 +93,7 @@ function stepsOf(faults: readonly ShadedFault[]): readonly StepMark[] {
 function drawNumbers(steps: readonly StepMark[], names: readonly string[], plot: Plot): string {
   // If there is no room for all repetitions of a step, only the first one is numbered.
   const haveRoom = (steps.length - 1) * NUMBER_SPACING_PX <= plot.right - plot.left;
-  const numbered = haveRoom ? steps : [...groupBy(steps, ({ name }) => name).values()].map(([first]) => first!);
+  const numbered = haveRoom ? steps : [...Map.groupBy(steps, ({ name }) => name).values()].map(([first]) => first!);
 
   // Push the numbers apart from left to right, and then back from the right edge.
   const centres = numbered.map(({ atSec }) => plot.x(atSec));
@@ -157,7 +156,7 @@ function faultLabel(faults: readonly ShadedFault[], scale: TimeScale): FaultLabe
 /** The items of a list of faults, each with the number of faults that it stands for: `crash m2`, `m3`, `pause m1 ×2`. */
 function shortNames(faults: readonly ShadedFault[]): readonly { readonly text: string; readonly count: number }[] {
   let previousAction = '';
-  return [...groupBy(faults, ({ name }) => name)].map(([name, { length: count }]) => {
+  return [...Map.groupBy(faults, ({ name }) => name)].map(([name, { length: count }]) => {
     const [action, ...member] = name.split(' ');
     const text = `${action === previousAction ? member.join(' ') : name}${count > 1 ? ` ×${count}` : ''}`;
     previousAction = action!;

@@ -52,8 +52,7 @@ function relabelled(chart: Chart, { title, xLabel, yLabel }: OwnLabels = {}): Ch
   const axisOf = (panel: Panel, side: 'x' | 'y', label: string | undefined): Axis => {
     const axis = panel[side];
     if (label === undefined || axis.label !== chart.panels[0]![side].label) return axis;
-    if (!copies.has(axis)) copies.set(axis, { ...axis, label });
-    return copies.get(axis)!;
+    return copies.getOrInsertComputed(axis, () => ({ ...axis, label }));
   };
   const panels = chart.panels.map((panel) => ({
     ...panel,

@@ -11,7 +11,6 @@
 
 import { cross, max, sum } from 'd3-array';
 import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
-import { groupBy } from '../../engine/index.ts';
 import type { Leaders } from '../../run/measuring/leaderships.ts';
 import type { ShadedFault } from '../../run/measuring/outcomes.ts';
 import type { FigureSeries, FigureSpec } from '../../run/result.ts';
@@ -243,7 +242,7 @@ function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot,
 function unbrokenParts(series: FigureSeries): readonly FigureSeries[] {
   const { points, gaps } = series;
   if (gaps === undefined) return [series];
-  const parts = groupBy(points, ([at]) => gaps.filter((gap) => gap < at).length);
+  const parts = Map.groupBy(points, ([at]) => gaps.filter((gap) => gap < at).length);
   return [...parts.values()].map((own) => ({ ...series, points: own, ...(own.length === 1 && { hasDots: true }) }));
 }
 

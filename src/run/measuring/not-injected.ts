@@ -10,7 +10,6 @@
  */
 
 import { max } from 'd3-array';
-import { groupBy } from '../../engine/index.ts';
 import { CLIENT_ERRORS } from '../../model/api/index.ts';
 import type { FaultOutcome } from '../../model/faults/attempt.ts';
 import type { FaultConfig } from '../../model/faults/index.ts';
@@ -116,7 +115,7 @@ export function unfinishedWarnings(runs: readonly { readonly metrics: object }[]
     Object.keys(metrics).flatMap((name) => /^unfinished: (.*)/.exec(name)?.[1] ?? []),
   );
   // Group without the fault's time. A sweep may vary that time, which would give one warning per value.
-  return [...groupBy(labels, (label) => label.replace(/ at .*/, ')'))].map(([fault, { length }]) => {
+  return [...Map.groupBy(labels, (label) => label.replace(/ at .*/, ')'))].map(([fault, { length }]) => {
     const where = runs.length === 1 ? '' : ` in ${length} of ${runs.length} runs`;
     return `${fault} began, but did not finish${where}, so the results show only a part of its effect.`;
   });

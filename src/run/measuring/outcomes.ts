@@ -10,7 +10,6 @@
  */
 
 import { mean, quantile } from 'd3-array';
-import { groupBy } from '../../engine/index.ts';
 import type { Request } from '../../model/api/index.ts';
 import type { FaultEvent } from '../../model/faults/index.ts';
 import type { RequestKind, RequestType } from '../../model/workload/index.ts';
@@ -182,7 +181,7 @@ function outcomesOf(
   // A request that was in flight when the run began counts in the first interval.
   const intervalAt = (us: number): number => Math.max(0, Math.min(length - 1, Math.floor((us - startUs) / intervalUs)));
   const byInterval = <Item>(items: readonly Item[], timeOf: (item: Item) => number): (readonly Item[])[] => {
-    const groups = groupBy(items, (item) => intervalAt(timeOf(item)));
+    const groups = Map.groupBy(items, (item) => intervalAt(timeOf(item)));
     return Array.from({ length }, (_, i) => groups.get(i) ?? []);
   };
 
@@ -212,7 +211,7 @@ function outcomesOf(
 
   // The latency of each kind of request, and etcd's throughput.
   const successes = all.filter(({ hasFailed }) => !hasFailed);
-  for (const [name, own] of groupBy(successes, ({ ownLatency }) => ownLatency)) {
+  for (const [name, own] of Map.groupBy(successes, ({ ownLatency }) => ownLatency)) {
     if (name !== undefined) addLatency(name, own);
   }
   if ('errors' in series) {

@@ -67,11 +67,7 @@ export class ApiserverMetrics {
   }
 
   private metricsOf(instance: string): Apiserver {
-    let found = this.byInstance.get(instance);
-    if (found === undefined) {
-      found = new Apiserver();
-      this.byInstance.set(instance, found);
-    }
+    const found = this.byInstance.getOrInsertComputed(instance, () => new Apiserver());
     return found;
   }
 }
@@ -86,15 +82,15 @@ class Apiserver {
 
   counter(name: string, help: string, labels: Labels) {
     const key = keyOf(name, labels);
-    const counter = this.counters.get(key) ?? this.registry.counter(name, help, labels);
-    this.counters.set(key, counter);
+    const counter = this.counters.getOrInsertComputed(key, () => this.registry.counter(name, help, labels));
     return counter;
   }
 
   histogram(name: string, help: string, labels: Labels): Histogram {
     const key = keyOf(name, labels);
-    const histogram = this.histograms.get(key) ?? this.registry.histogram(name, help, BUCKETS, labels);
-    this.histograms.set(key, histogram);
+    const histogram = this.histograms.getOrInsertComputed(key, () =>
+      this.registry.histogram(name, help, BUCKETS, labels),
+    );
     return histogram;
   }
 }

@@ -101,11 +101,10 @@ export class ScrapeRecord {
   }
 
   private processOf(registry: MetricRegistry): ScrapedProcess {
-    let scraped = this.processes.get(registry);
-    if (scraped === undefined) {
-      scraped = { firstScrape: this.timesUs.length - 1, columns: [] };
-      this.processes.set(registry, scraped);
-    }
+    const scraped = this.processes.getOrInsertComputed(registry, () => ({
+      firstScrape: this.timesUs.length - 1,
+      columns: [],
+    }));
     return scraped;
   }
 

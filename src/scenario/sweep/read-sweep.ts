@@ -270,8 +270,9 @@ function memoized(condition: Condition, data: unknown, set: readonly Setting[]):
   return (cell) => {
     const related = cell.filter(({ axis }) => axis.cases || sections.has(parsePath(axis.path)![0]));
     const key = JSON.stringify(related.map(({ value }) => value.text));
-    const holds = cache.get(key) ?? condition.holds(withCell(data, related), { ...fixed, ...valuesByPath(related) });
-    cache.set(key, holds);
+    const holds = cache.getOrInsertComputed(key, () =>
+      condition.holds(withCell(data, related), { ...fixed, ...valuesByPath(related) }),
+    );
     return holds;
   };
 }

@@ -7,7 +7,6 @@
  */
 
 import { stringify } from 'yaml';
-import { groupBy } from '../../engine/index.ts';
 import type { ReportOfCommand } from '../../explain/report/document.ts';
 import { RunList } from '../../explain/report/run-list.ts';
 import type { ReportSection, SectionRow } from '../../explain/report/section.ts';
@@ -216,7 +215,7 @@ function caveatText(change: Change, changes: readonly Change[]): string {
 /** The change in latency under the other leaders: `-12 ms if m2 leads, no gain if m3 leads`. */
 function afterElectionText({ afterElection = [] }: Change): string {
   if (afterElection.length === 0) return 'the same';
-  const cases = groupBy(afterElection, ({ before, after }) => {
+  const cases = Map.groupBy(afterElection, ({ before, after }) => {
     // Three runs cannot resolve a smaller difference.
     if (Math.abs(after - before) < 0.05 * before) return 'no gain';
     return `${after > before ? '+' : ''}${Number((after - before).toPrecision(2))} ms`;

@@ -7,7 +7,6 @@
  */
 
 import { manifestJson } from '../../cli/output/manifest.ts';
-import { groupBy } from '../../engine/index.ts';
 import { csvOf } from '../../report/csv.ts';
 import { figureSvg } from '../../report/figures/figure.ts';
 import { type Colors, colors, renderTable } from '../../report/table.ts';
@@ -25,7 +24,7 @@ type Summary = ReturnType<typeof summaryOf>;
 
 /** One line per size and setting. */
 function atlasSummary(rows: readonly AtlasRow[]): Summary[] {
-  return [...groupBy(rows, (row) => `${sizeName(row)}|${settingName(row)}`).values()].map(summaryOf);
+  return [...Map.groupBy(rows, (row) => `${sizeName(row)}|${settingName(row)}`).values()].map(summaryOf);
 }
 
 /** The number of members for an enumerated graph such as `3-7`. A special graph such as `5-partial` keeps its name. */

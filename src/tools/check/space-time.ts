@@ -265,8 +265,7 @@ export function shivizLog({ trace }: ReplayedRun): string {
   const stamps: ReadonlyMap<string, number>[] = [];
   const lines = trace.flatMap((row) => {
     const member = row.member || 'operator';
-    const clock = clocks.get(member) ?? new Map<string, number>();
-    clocks.set(member, clock);
+    const clock = clocks.getOrInsertComputed(member, () => new Map<string, number>());
     for (const [other, count] of row.sentBy === undefined ? [] : stamps[row.sentBy]!) {
       clock.set(other, Math.max(clock.get(other) ?? 0, count));
     }

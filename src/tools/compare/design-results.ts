@@ -15,7 +15,6 @@ import { meaningOf } from '../../analysis/judging/metric-meaning.ts';
 import { type Estimate, estimateOf } from '../../analysis/statistics/estimate.ts';
 import { withAdjustedIntervals } from '../../analysis/statistics/many-comparisons.ts';
 import { pairedDifferences } from '../../analysis/sweep/paired-differences.ts';
-import { groupBy } from '../../engine/index.ts';
 import { isChangedByFailures, successfulMean } from '../../explain/report/successful-latency.ts';
 import type { CaseRuns } from '../../host/jobs/study.ts';
 import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.ts';
@@ -148,7 +147,7 @@ function withAdjustedFamilies(pairs: readonly Pair[]): readonly Pair[] {
   const familyOf = ({ metric, difference, ciHigh }: Pair) =>
     difference === 0 && !ciHigh ? 'none' : harmClassOf(metric);
   const adjusted = new Map<Pair, Pair>();
-  for (const family of groupBy(pairs, familyOf).values()) {
+  for (const family of Map.groupBy(pairs, familyOf).values()) {
     for (const [i, row] of withAdjustedIntervals(family).entries()) adjusted.set(family[i]!, { ...family[i]!, ...row });
   }
   return pairs.map((pair) => adjusted.get(pair)!);

@@ -9,7 +9,6 @@
 import { max } from 'd3-array';
 import { isIncomparable } from '../../analysis/judging/harm.ts';
 import { isSignificant } from '../../analysis/statistics/many-comparisons.ts';
-import { groupBy } from '../../engine/index.ts';
 import { boundSign, hasMissedFault, whyIncomparable } from '../../explain/sweep/comparison-words.ts';
 import { cellLabel } from '../../explain/sweep/difference-text.ts';
 import { readableLabels } from '../../report/cells.ts';
@@ -29,7 +28,7 @@ const HIGHER_COLOR = COLORS['member-2'].light;
 const LEGEND = { less: LOWER_COLOR, more: HIGHER_COLOR, 'not significant: the adjusted interval includes 0': SOFT };
 
 export function differenceFigure(rows: readonly DifferenceRow[], title: string): string {
-  const all = [...groupBy(rows, cellLabel)];
+  const all = [...Map.groupBy(rows, cellLabel)];
   const cells = all.filter(([, own]) =>
     own.some((row) => row.ciLow !== 0 || row.ciHigh !== 0 || isIncomparable(row) || hasMissedFault(row)),
   );

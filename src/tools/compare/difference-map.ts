@@ -9,7 +9,6 @@
 import { max, range } from 'd3-array';
 import { isIncomparable } from '../../analysis/judging/harm.ts';
 import { isSignificant } from '../../analysis/statistics/many-comparisons.ts';
-import { groupBy } from '../../engine/index.ts';
 import { boundSign, hasMissedFault, whyIncomparable } from '../../explain/sweep/comparison-words.ts';
 import { cellLabel } from '../../explain/sweep/difference-text.ts';
 import { readableLabels } from '../../report/cells.ts';
@@ -47,7 +46,7 @@ export function differenceMap(rows: readonly DifferenceRow[], title: string): st
     rows.some(isIncomparable) ? `"?": ${whyIncomparable(rows)}.` : '',
     rows.some(hasMissedFault) ? STAR_NOTE : '',
   );
-  const byMetric = [...groupBy(rows, ({ metric }) => metric).values()];
+  const byMetric = [...Map.groupBy(rows, ({ metric }) => metric).values()];
   const maxCells = max(byMetric, (own) => new Set(own.map(cellLabel)).size) ?? 0;
   const columns = Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, maxCells));
   const values = [...new Set(rows.map(({ value }) => value))];

@@ -7,7 +7,6 @@
 
 import { sum } from 'd3-array';
 import type { Stream } from '../../engine/index.ts';
-import { groupBy } from '../../engine/index.ts';
 import { type Classifier, classify } from '../../model/forecast/classifier.ts';
 import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/features.ts';
 import { mean } from '../../run/statistics/statistics.ts';
@@ -102,7 +101,7 @@ export function evaluate(
 
 /** For each state, the windows of each episode that begins in that state. */
 function episodesByState(verdicts: readonly Classification[]): readonly (readonly Classification[])[][] {
-  const episodes = [...groupBy(verdicts, ({ episode }) => episode).values()];
+  const episodes = [...Map.groupBy(verdicts, ({ episode }) => episode).values()];
   return STATES.map((_, state) => episodes.filter(([first]) => first!.truth === state));
 }
 

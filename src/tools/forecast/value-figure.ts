@@ -7,7 +7,6 @@
 
 import { parse } from 'yaml';
 import { outcomeOf } from '../../analysis/judging/comparison.ts';
-import { groupBy } from '../../engine/index.ts';
 import { readDuration } from '../../engine/options/units.ts';
 import { hidesDifference } from '../../explain/sweep/comparison-words.ts';
 import { readableLabel } from '../../report/cells.ts';
@@ -27,7 +26,7 @@ export function durationFigure({ baselineLabel, policies, differences }: PolicyC
   const timed = differences
     .filter((row) => row.metric === 'put_latency_mean' && !hidesDifference(outcomeOf(row)))
     .flatMap((row) => withDuration(row) ?? []);
-  const rows = [...groupBy(timed, ({ family }) => family).values()]
+  const rows = [...Map.groupBy(timed, ({ family }) => family).values()]
     .find((family) => new Set(family.map(({ durationSec }) => durationSec)).size >= MIN_DURATIONS)
     ?.toSorted((a, b) => a.durationSec - b.durationSec);
   if (rows === undefined) return undefined;

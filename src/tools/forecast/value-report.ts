@@ -10,7 +10,6 @@
 
 import { greatest } from 'd3-array';
 import { isLarge } from '../../analysis/judging/harm.ts';
-import { groupBy } from '../../engine/index.ts';
 import type { ReportOfCommand } from '../../explain/report/document.ts';
 import { metricPhrase, metricTitle } from '../../explain/report/metric-words.ts';
 import { RunList } from '../../explain/report/run-list.ts';
@@ -139,7 +138,7 @@ function policySection(
   const leftAligned = (text: string): SectionCell => ({ text, look: 'text' });
 
   const rows: SectionRow[] = [];
-  for (const [heading, group] of groupBy(cases, headingOf)) {
+  for (const [heading, group] of Map.groupBy(cases, headingOf)) {
     rows.push({ cells: [heading] });
     for (const each of group) {
       const [own, baseline] = meanTexts(each.latency);

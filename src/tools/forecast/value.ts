@@ -16,7 +16,6 @@ import { harmMetricsOf, LATENCIES } from '../../analysis/judging/harm.ts';
 import { adjustedSignificanceLevel, atSignificanceLevel } from '../../analysis/statistics/many-comparisons.ts';
 import { BALANCER_AXIS } from '../../analysis/sweep/baseline.ts';
 import { pairedDifferences } from '../../analysis/sweep/paired-differences.ts';
-import { groupBy } from '../../engine/index.ts';
 import { type WordedAxis, wordsOf } from '../../explain/sweep/axis-words.ts';
 import { unitOf } from '../../explain/sweep/grid.ts';
 import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
@@ -62,7 +61,9 @@ export interface PolicyComparison {
 }
 
 export function comparePolicies(swept: SweptScenario, baseline: string): PolicyComparison {
-  const runsByCase = [...groupBy(swept.cells, ({ cell }) => JSON.stringify({ ...cell, [BALANCER_AXIS]: '' })).values()];
+  const runsByCase = [
+    ...Map.groupBy(swept.cells, ({ cell }) => JSON.stringify({ ...cell, [BALANCER_AXIS]: '' })).values(),
+  ];
 
   // All tests share one significance level, which is adjusted for their number.
   const metrics = [...new Set([...CSV_METRICS, ...runsByCase.flatMap(judgedMetrics)])];

@@ -7,7 +7,6 @@
  * (settings/). The *cast* lists the members with the logs that each wrote.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { spanText } from '../../words/duration.ts';
 import { counted, countText } from '../../words/number.ts';
 import { uptimeSec } from './elapsed.ts';
@@ -56,8 +55,8 @@ export function accountsOf(
   members: readonly MeasuredMember[],
   cast: Cast,
 ): readonly Account[] {
-  return [...groupBy(parsedInputs, ({ source }) => source)].map(([source, own]) => {
-    const parts = [...groupBy(own, ({ kind }) => kind).values()].map((inputs) =>
+  return [...Map.groupBy(parsedInputs, ({ source }) => source)].map(([source, own]) => {
+    const parts = [...Map.groupBy(own, ({ kind }) => kind).values()].map((inputs) =>
       accountOf(inputs, { members, parsedInputs, cast }),
     );
     return { source, ...mergeResults(parts) };

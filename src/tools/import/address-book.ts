@@ -10,7 +10,6 @@
  * of the member whose status is in cp1.txt. The failure is of neither member.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { addressParts } from '../../words/address.ts';
 import { inputsOfKind, type ParsedInput } from './parsed-input.ts';
 
@@ -40,11 +39,11 @@ export class AddressBook {
 
     // Logs are compared only with each other, since one may be of a member that was replaced at its address.
     for (const sightings of [[...listed, ...answered], logged]) {
-      for (const [address, own] of groupBy(sightings.filter(hasId), (each) => each.address)) {
+      for (const [address, own] of Map.groupBy(sightings.filter(hasId), (each) => each.address)) {
         if (idsOf(own).length > 1) this.shared.add(address);
       }
     }
-    const files = groupBy([...this.asked, ...checked], ({ source }) => source).values();
+    const files = Map.groupBy([...this.asked, ...checked], ({ source }) => source).values();
     for (const sightings of [this.advertised, ...files]) {
       const loopbacks = new Set(sightings.map(({ address }) => address).filter(isLoopback));
       if (loopbacks.size > 1) for (const address of loopbacks) this.onOneMachine.add(address);

@@ -4,7 +4,6 @@
  * A *setup* holds the flags with which one etcd is started. A setup that names no member applies to all members.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { durationText } from '../../words/duration.ts';
 import { listed } from '../../words/list.ts';
 import { roughSize } from '../../words/number.ts';
@@ -83,14 +82,14 @@ export function disagreementsIn(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
 ): readonly string[] {
-  const found = [...groupBy(statementsIn(members, parsedInputs), ({ about }) => about)].flatMap(([about, all]) => {
+  const found = [...Map.groupBy(statementsIn(members, parsedInputs), ({ about }) => about)].flatMap(([about, all]) => {
     const conflict = all.flatMap((one) => all.filter((each) => !agree(one, each)).map((each) => [one, each]))[0];
     return conflict === undefined
       ? []
       : [{ about, said: conflict.map(({ source, text }) => `${source} has ${text}`).join(', but ') }];
   });
   // Subjects with the same conflict, such as one flag of three members, share a warning.
-  return [...groupBy(found, ({ said }) => said)].map(
+  return [...Map.groupBy(found, ({ said }) => said)].map(
     ([said, alike]) => `sources disagree about ${listed(alike.map(({ about }) => about))}: ${said}`,
   );
 }
@@ -145,7 +144,7 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
     text: String(topology.value),
     source,
   }));
-  const lists = groupBy(inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList), ({ source }) => source);
+  const lists = Map.groupBy(inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList), ({ source }) => source);
   const counts = [...lists].map(([source, some]) => ({
     about: 'the number of members',
     text: String(new Set(some.map(({ memberId }) => memberId)).size),

@@ -2,7 +2,6 @@
  * Converts time series from Prometheus into the scrapes that `import` works with, and into a history of each member's fsyncs.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { scrapesOf } from './formats/scrape.ts';
 import type { DiskHistory, DiskInterval, ParsedInput, RecordedMetrics } from './parsed-input.ts';
 import { type Labels, Samples } from './samples.ts';
@@ -22,7 +21,7 @@ type Value = readonly [name: string, labels: Labels, value: number];
  * @param sourceName what messages call this input; by default each process's `instance` label
  */
 export function recordedIn(all: readonly RecordedSeries[], sourceName?: string): readonly ParsedInput[] {
-  return [...groupBy(all, ({ metric }) => instanceOf(metric))].flatMap(([endpoint, series]) => {
+  return [...Map.groupBy(all, ({ metric }) => instanceOf(metric))].flatMap(([endpoint, series]) => {
     const source = sourceName ?? endpoint;
     const byTime = valuesByTime(series);
     const times = [...byTime.keys()].sort((a, b) => a - b);
@@ -49,7 +48,7 @@ export function recordedIn(all: readonly RecordedSeries[], sourceName?: string):
 export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): readonly ParsedInput[] {
   const parts = parsedInputs.filter((each): each is RecordedMetrics => each.kind === 'recorded-metrics');
   if (parts.length === 0) return parsedInputs;
-  const scrapes = [...groupBy(parts, ({ endpoint }) => endpoint).values()].flatMap((own) => {
+  const scrapes = [...Map.groupBy(parts, ({ endpoint }) => endpoint).values()].flatMap((own) => {
     const moments: RecordedMetrics[] = [];
     for (const part of [...own].sort((a, b) => a.atSec - b.atSec)) {
       // Add the part to the earliest scrape that has none of its metrics yet.

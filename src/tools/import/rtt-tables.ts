@@ -6,7 +6,6 @@
 
 import { extent, mean } from 'd3-array';
 import { UsageError } from '../../cli/failure.ts';
-import { groupBy } from '../../engine/index.ts';
 import { median } from '../../run/statistics/statistics.ts';
 import { durationText } from '../../words/duration.ts';
 import { listed } from '../../words/list.ts';
@@ -94,7 +93,7 @@ function matchToMembers({ source }: RttTable, { members, parsedInputs }: Cluster
   const names = membersByTableName(trips, members);
   const memberOf = (name: string): string => names.members.get(name)!.name;
 
-  const byPair = groupBy(names.trips, ({ from, to }) => [memberOf(from), memberOf(to)].sort().join(' '));
+  const byPair = Map.groupBy(names.trips, ({ from, to }) => [memberOf(from), memberOf(to)].sort().join(' '));
   const pairs = [...byPair.values()].map((values): MemberPair => {
     const first = values[0]!;
     // Names that fit a member equally well may be different hosts, so their values are not mixed.
@@ -102,7 +101,7 @@ function matchToMembers({ source }: RttTable, { members, parsedInputs }: Cluster
       name !== first.from && name !== first.to && names.rivals.some((rivals) => rivals.includes(name));
     const own = values.filter(({ from, to }) => !isRival(from) && !isRival(to));
     // Each direction counts from the first list that has it.
-    const byDirection = [...groupBy(own, ({ from }) => memberOf(from)).values()];
+    const byDirection = [...Map.groupBy(own, ({ from }) => memberOf(from)).values()];
     const directions = byDirection.map((some) =>
       some
         .filter(({ list }) => list === some[0]!.list)
@@ -203,7 +202,7 @@ export function tableAccount(table: RttTable, cluster: Cluster): string {
   if (pairs.some(isSeries)) parts.push('the median of repeated rows');
 
   const otherNames = [...names.members].filter(([name, member]) => name.toLowerCase() !== member.name.toLowerCase());
-  const rows = [...groupBy(otherNames, ([, member]) => member.name)].map(
+  const rows = [...Map.groupBy(otherNames, ([, member]) => member.name)].map(
     ([member, own]) => `row ${own.map(([name]) => name).join(' or ')} for ${member}`,
   );
   if (rows.length > 0) parts.push(rows.join(', '));

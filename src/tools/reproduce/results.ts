@@ -27,9 +27,7 @@ export class Results {
   asked: { readonly runs: Runs; readonly cell: Cell } | undefined;
 
   add(runs: Runs, cell: Cell, sample: RunMetrics): void {
-    const known = this.samples.get(runs);
-    if (known === undefined) this.samples.set(runs, [{ cell, sample }]);
-    else known.push({ cell, sample });
+    this.samples.getOrInsert(runs, []).push({ cell, sample });
   }
 
   /**

@@ -7,7 +7,6 @@
  * one role.
  */
 
-import { groupBy } from '../../engine/index.ts';
 import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.ts';
 import { signedPercent, significantDigitsText } from '../../report/numbers.ts';
 import { type Colors, renderTable, terminalLines } from '../../report/table.ts';
@@ -57,7 +56,7 @@ function everyRow(outcome: SuiteOutcome, color: Colors): string {
 
 /** One table for each role, and why the known misses among the rows are off. */
 function rowTables(suite: string, rows: readonly ReproduceRow[], color: Colors): string {
-  const byRole = groupBy(rows, ({ role }) => role);
+  const byRole = Map.groupBy(rows, ({ role }) => role);
   const tables = agreementByRole(rows).map(({ role }) => rowTable(`${suite}: ${role}`, byRole.get(role)!, color));
   const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (findKnownMisses(row)?.cause ?? []) : [])));
   return [

@@ -4,7 +4,6 @@
  * With ETCDSIM_ALL_TESTS, there are 1,000 simulated histories and more damages, and the counts by kind are printed.
  */
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../../src/engine/index.ts';
 import { RUNS_ALL_TESTS } from '../../all-tests.ts';
 import { damagesOf } from './damage.ts';
 import { realHistories, secondHalf, simulatedHistory, verdictOf } from './legal-histories.ts';
@@ -52,7 +51,7 @@ describe.each([
       .slice(0, DAMAGED_HISTORIES)
       .filter((each) => verdictOf(each, options) === 'linearizable');
     const rows = [];
-    for (const [kind, damages] of groupBy(fromEmpty.flatMap(damagesOf), (damage) => damage.kind)) {
+    for (const [kind, damages] of Map.groupBy(fromEmpty.flatMap(damagesOf), (damage) => damage.kind)) {
       if (UNJUDGED.some(([pattern]) => pattern.test(kind))) continue;
       const stride = Math.ceil(damages.length / DAMAGES_PER_KIND);
       const verdicts = damages

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../../src/engine/index.ts';
 import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.ts';
 
 const DELAY = 'network.members.egress.delay';
@@ -89,7 +88,7 @@ describe('sweep samples', () => {
     const delays = sampled.map((cell) => Number.parseFloat(cell[DELAY]!));
     // There are 40 strata of 1.5 ms. A value near a boundary may be rounded into the next stratum.
     expect(new Set(delays.map((delay) => Math.floor(delay / 1.5))).size).toBeGreaterThan(36);
-    const count = (path: string) => [...groupBy(sampled, (cell) => cell[path]).values()].map((own) => own.length);
+    const count = (path: string) => [...Map.groupBy(sampled, (cell) => cell[path]).values()].map((own) => own.length);
     expect(count('cluster.members')).toEqual([8, 8, 8, 8, 8]);
     expect(count('cluster.version')).toEqual([20, 20]);
     const small = sampled.filter((cell) => /^[\d.]+B$/.test(cell['workload.value-size']!));

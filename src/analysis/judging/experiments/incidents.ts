@@ -5,7 +5,6 @@
  * so the experiments (findings.ts) keep or remove them together.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import type { FaultConfig } from '../../../model/faults/index.ts';
 import { outcomeOfFault } from '../../../run/measuring/not-injected.ts';
 import { faultSpans } from '../../../run/recording/fault-spans.ts';
@@ -16,7 +15,7 @@ import type { Subset } from './experiment-runner.ts';
 
 /** Lists the faults of each incident, by their indexes in the scenario. The run tells which members a role or a zone stood for. */
 export function incidentsOf({ cluster, faults }: ResolvedScenario, run: RunSummary): readonly Subset[] {
-  const spansByFault = groupBy(
+  const spansByFault = Map.groupBy(
     faultSpans(run.moments).filter(({ isRefused }) => !isRefused),
     ({ index }) => index,
   );
@@ -32,7 +31,7 @@ export function incidentsOf({ cluster, faults }: ResolvedScenario, run: RunSumma
   const injected = [...faults.keys()].filter(
     (fault) => spansByFault.has(fault) && outcomeOfFault(run.metrics, fault) === 'done',
   );
-  const alike = groupBy(injected, (fault) => keyWithoutTarget(faults[fault]!));
+  const alike = Map.groupBy(injected, (fault) => keyWithoutTarget(faults[fault]!));
   return [...alike.values()].filter((group) => group.length > 1 && hitsEveryMember(group));
 }
 

@@ -6,7 +6,6 @@
  */
 
 import { max } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { type FaultSpan, faultSpans, isOverAtOnce } from '../../../run/recording/fault-spans.ts';
 import type { RunSummary } from '../../../run/summary/summary.ts';
 import type { ExperimentRunner, Subset } from './experiment-runner.ts';
@@ -48,7 +47,7 @@ export function stepsOf(runner: ExperimentRunner, run: RunSummary, dueUs: readon
     return lastingSpans.filter(({ index }) => injected.includes(index));
   };
 
-  return [...groupBy(runner.all, (fault) => dueUs[fault]!)].map(([atUs, faults]) => {
+  return [...Map.groupBy(runner.all, (fault) => dueUs[fault]!)].map(([atUs, faults]) => {
     const before = runner.all.filter((fault) => dueUs[fault]! < atUs);
     return {
       atUs,

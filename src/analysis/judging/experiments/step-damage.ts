@@ -9,7 +9,6 @@
  */
 
 import { greatest, min, sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import type { RunSummary, Span } from '../../../run/summary/summary.ts';
 import {
   amountOf,
@@ -85,7 +84,7 @@ export function kindsToTrace(
   steps: readonly Step[],
   goal: DamageKind | undefined,
 ): readonly TracedKind[] {
-  const episodesByKind = groupBy(damagesOf(run), ({ kind }) => kind);
+  const episodesByKind = Map.groupBy(damagesOf(run), ({ kind }) => kind);
   // Requests are counted from step to step. Episodes would leave out a few failures beside many.
   const boundsUs = [0, ...steps.map(({ atUs }) => atUs), WHOLE_RUN.toUs];
   const stepToStep = boundsUs.slice(1).map((toUs, i) => ({ fromUs: boundsUs[i]!, toUs }));

@@ -94,8 +94,7 @@ export class ModuleGraph {
 
   /** The module with this key, which `make` creates on first use. */
   private once(key: string, make: () => ModuleFile): ModuleFile {
-    const file = this.files.get(key) ?? make();
-    this.files.set(key, file);
+    const file = this.files.getOrInsertComputed(key, make);
     return file;
   }
 }

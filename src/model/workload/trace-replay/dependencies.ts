@@ -8,7 +8,6 @@
  * `record.c`.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.ts';
 import { APISERVER_USER, type RecordedRequest } from './recorded-request.ts';
 import { findPolls, findSeries, type Poll } from './repetition.ts';
@@ -119,7 +118,7 @@ class PredecessorFinder {
     const byEnd = requests.slice().sort((a, b) => a.endUs - b.endUs || a.index - b.index);
     const others = byEnd.filter(({ index }) => !special.inPoll.has(index));
     const polled = new Set(byEnd.filter(({ index }) => special.inPoll.has(index)).map(({ record }) => record.key));
-    this.bySender = groupBy(others, ({ sender }) => sender);
+    this.bySender = Map.groupBy(others, ({ sender }) => sender);
     this.tokens = others.filter(({ record }) => record.path?.endsWith('/token'));
     this.readinessChecks = others.filter(({ record }) => polled.has(record.key));
     this.oneOffs = others.filter(({ index }) => !special.series.has(index));
@@ -285,7 +284,7 @@ function limitedRequests(requests: readonly RecordedRequest[]): RecordedRequest[
 function tokenControllerReads(requests: readonly RecordedRequest[]): ReadonlySet<number> {
   const reads = new Set<number>();
   const gets = requests.filter(({ kind, record }) => kind === 'get' && record.n === 1);
-  const byKey = groupBy(gets, ({ record }) => record.key);
+  const byKey = Map.groupBy(gets, ({ record }) => record.key);
   for (const secret of requests) {
     if (secret.kind !== 'create' || secret.sender !== CONTROLLER_MANAGER) continue;
     const match = /^\/registry\/secrets\/([^/]+)\/(.+)-token-[^-]*$/.exec(secret.record.key ?? '');

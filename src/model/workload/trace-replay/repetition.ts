@@ -111,9 +111,7 @@ export function essentialWrites(requests: readonly RecordedRequest[]): RecordedR
 function byIdentity(requests: readonly RecordedRequest[]): readonly (readonly RecordedRequest[])[] {
   const groups = new Map<string, RecordedRequest[]>();
   for (const request of requests) {
-    const group = groups.get(request.identity);
-    if (group === undefined) groups.set(request.identity, [request]);
-    else group.push(request);
+    groups.getOrInsert(request.identity, []).push(request);
   }
   return [...groups.values()];
 }

@@ -4,7 +4,6 @@
  */
 
 import { greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { spanText } from '../../../words/duration.ts';
 import { listed } from '../../../words/list.ts';
 import { counted, countText } from '../../../words/number.ts';
@@ -96,7 +95,7 @@ function changeText({ from, to, term, isTransfer }: LeaderChange): string {
  */
 export function grouped(lines: readonly Logged[]): readonly EvidenceRow[] {
   const keyOf = ({ message, damage }: Logged): string => damage ?? shapeOf(message.slice(0, 120));
-  const groups = [...groupBy(lines, keyOf).values()].sort(
+  const groups = [...Map.groupBy(lines, keyOf).values()].sort(
     (a, b) => Number(b[0]!.isFatal) - Number(a[0]!.isFatal) || b.length - a.length,
   );
   const rows = groups.slice(0, MAX_GROUPS).map(({ 0: first, length }) => ({

@@ -4,7 +4,6 @@
  */
 
 import { extent, greatest, max, median } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { listed } from '../../../words/list.ts';
 import { countText, percentText, roughSize } from '../../../words/number.ts';
 import { disputedLearners } from '../disagreements.ts';
@@ -96,7 +95,7 @@ function disconnectedVoters({ cast, members }: ImportedSources): readonly string
  */
 function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: DiagnosedCluster['leaders']): Finding | undefined {
   const membersByValue = (textOf: (status: MemberStatus) => string): string =>
-    [...groupBy(all, textOf)].map(([text, own]) => `${text} at ${listed(own.map(({ name }) => name))}`).join('; ');
+    [...Map.groupBy(all, textOf)].map(([text, own]) => `${text} at ${listed(own.map(({ name }) => name))}`).join('; ');
   const helps = "Take all statuses again at once. If they still disagree, compare each member's own member list.";
   const split = { helps, endangersData: true };
   if (new Set(all.flatMap(({ clusterId }) => clusterId ?? [])).size > 1)

@@ -8,7 +8,6 @@
  */
 
 import { sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { type Annotated, assumed, derived } from '../annotated.ts';
 import { uptimeSec } from '../elapsed.ts';
 import type { ApiserverScrape } from '../parsed-input.ts';
@@ -68,12 +67,14 @@ export function apiserverStreams(
   scrapes: readonly ApiserverScrape[],
   { betweenSec, valueSize }: { readonly betweenSec: number | undefined; readonly valueSize: Annotated },
 ): Readonly<Record<string, WrittenStream>> {
-  const servers = [...groupBy(scrapes, startOf).values()].map((own) => increaseOf(own, betweenSec));
+  const servers = [...Map.groupBy(scrapes, startOf).values()].map((own) => increaseOf(own, betweenSec));
   const all = servers.flatMap(requestsTo);
-  const byKind = [...groupBy(all, ({ operation, resource }) => `${operation} ${resource}`).values()].map((same) => ({
-    ...same[0]!,
-    perSec: sum(same.map(({ perSec }) => perSec)),
-  }));
+  const byKind = [...Map.groupBy(all, ({ operation, resource }) => `${operation} ${resource}`).values()].map(
+    (same) => ({
+      ...same[0]!,
+      perSec: sum(same.map(({ perSec }) => perSec)),
+    }),
+  );
   const objects = objectsIn(servers.map(({ now }) => now));
   const frequent = withoutDeletions(withRareMerged(byKind, objects));
   const watched = new Set(frequent.map(({ resource }) => resource));
@@ -105,7 +106,7 @@ export function apiserverStreams(
 
 /** How many requests apiservers send to etcd per second; 0 if the counters' interval is unknown. */
 export function apiserverRate(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): number {
-  const servers = [...groupBy(scrapes, startOf).values()].map((own) => increaseOf(own, betweenSec));
+  const servers = [...Map.groupBy(scrapes, startOf).values()].map((own) => increaseOf(own, betweenSec));
   return sum(servers.flatMap(requestsTo), ({ perSec }) => perSec);
 }
 
@@ -187,7 +188,7 @@ function objectsIn(servers: readonly Samples[]): ReadonlyMap<string, Objects> {
   const objects = new Map<string, Objects>();
   for (const now of servers) {
     const totalsOf = (metric: string) =>
-      [...groupBy(now.series(metric), ({ labels }) => resourceOf(labels))].map(
+      [...Map.groupBy(now.series(metric), ({ labels }) => resourceOf(labels))].map(
         ([resource, alike]) => [resource, sum(alike, ({ value }) => Math.max(value, 0))] as const,
       );
     const bytes = new Map(totalsOf(BYTES));
@@ -217,7 +218,7 @@ function withRareMerged(requests: readonly Requests[], objects: ReadonlyMap<stri
     const own = sorted.filter((each) => each.resource === resource && each.operation !== 'create');
     return count < LARGE_SHARE * all || own.some((each) => frequent.includes(each)) ? [] : own.slice(0, 1);
   });
-  const rare = groupBy(
+  const rare = Map.groupBy(
     sorted.filter((each) => !frequent.includes(each) && !ofLargeResources.includes(each)),
     ({ operation }) => operation,
   );

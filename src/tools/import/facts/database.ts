@@ -7,7 +7,6 @@
  */
 
 import { sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { DEFRAGMENTATION_BATCH } from '../../../model/etcd/database/database-file.ts';
 import { CPU_COSTS } from '../../../scenario/cluster.ts';
 import { durationText } from '../../../words/duration.ts';
@@ -90,7 +89,7 @@ export function contentOf({ now, status, logs }: MeasuredMember) {
 
 /** What streams write before the first request. Those with the same prefix share their keys. */
 function contentWrittenBy(streams: readonly WrittenStream[]): { readonly keys: number; readonly bytes: number } {
-  const contents = [...groupBy(streams, ({ prefix }) => prefix).values()].map((alike) => {
+  const contents = [...Map.groupBy(streams, ({ prefix }) => prefix).values()].map((alike) => {
     const keys = Math.max(0, ...alike.map((stream) => Number(plain(stream['keys']) ?? 0)));
     const valueBytes = Math.max(0, ...alike.map((stream) => bytesIn(String(plain(stream['value-size']) ?? 0))));
     return { keys, bytes: keys * (valueBytes + VERSION_BYTES) };

@@ -6,7 +6,6 @@
  * `assumed` attach a note to a value, which becomes a comment in the scenario file.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import { durationText } from '../../../words/duration.ts';
 import { type Annotated, assumed, derived, read } from '../annotated.ts';
 import type { MeasuredMember } from '../members.ts';
@@ -65,7 +64,7 @@ export function statedTrips(
   parsedInputs: readonly ParsedInput[],
   probed: ProbedTrips = probedRoundTrips(members, isEncrypted(parsedInputs)),
 ): readonly StatedTrip[] {
-  const table = groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
+  const table = Map.groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
   const waitUs = sharedMachineEvidence(members) === undefined ? PROBE_OVERHEAD_US : ONE_MACHINE_US;
   return pairsOf(members).flatMap(({ a, b }) => {
     const fromTables = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(
@@ -87,7 +86,7 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
   const probed = probedRoundTrips(members, hasTls);
   const nameOf = ({ a, b }: Pick<Pair, 'a' | 'b'>): string => `${a.name} to ${b.name}`;
   const bestByPair = new Map(
-    [...groupBy(statedTrips(members, parsedInputs, probed), nameOf)].map(([name, all]) => [name, all[0]!]),
+    [...Map.groupBy(statedTrips(members, parsedInputs, probed), nameOf)].map(([name, all]) => [name, all[0]!]),
   );
   const pairs = [...bestByPair.values()].filter(({ us }) => us >= LOCAL_US);
   const sources = [...new Set(pairs.map(({ source }) => source))];

@@ -4,7 +4,6 @@
  */
 
 import { greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import type { EtcdVersion } from '../../../model/etcd/config.ts';
 import { ETCD_RELEASES } from '../../../model/etcd/index.ts';
 import { DEFAULT_VERSION } from '../../../scenario/cluster.ts';
@@ -73,7 +72,7 @@ export function releasesOf(
       .slice(0, 1)
       .map((stated) => ({ name: member.name, ...stated })),
   );
-  const mostCommon = greatest([...groupBy(known, ({ full }) => full).values()], ({ length }) => length);
+  const mostCommon = greatest([...Map.groupBy(known, ({ full }) => full).values()], ({ length }) => length);
   if (mostCommon === undefined)
     return { usual: { version: assumed(DEFAULT_VERSION, 'no source has it') }, others: new Map() };
   const unseen = members.map(({ name }) => name).filter((name) => !known.some((each) => each.name === name));

@@ -2,7 +2,6 @@
 
 import { UsageError } from '../../../cli/failure.ts';
 import { isErrorValue, tablesIn } from '../../../cli/table.ts';
-import { groupBy } from '../../../engine/index.ts';
 import { isObject } from '../../../engine/shape.ts';
 import type { Ping } from '../parsed-input.ts';
 import type { InputFormat } from './format.ts';
@@ -106,7 +105,7 @@ function csvReports(text: string, source: string): readonly (readonly Hop[])[] {
       const hop: Hop = { from: undefined, target: cell('host'), host: cell('ip'), lossRatio, averageMs: us / 1000 };
       return [{ ...hop, hopNumber: Number(cell('hop')) }];
     });
-    return [...groupBy(hops, ({ target }) => target).values()].map((ofTarget) =>
+    return [...Map.groupBy(hops, ({ target }) => target).values()].map((ofTarget) =>
       [...ofTarget].sort((a, b) => a.hopNumber - b.hopNumber),
     );
   }

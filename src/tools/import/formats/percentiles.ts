@@ -5,7 +5,6 @@
  * or `0.95`, or else a cell such as `p95`.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import type { LineWarning } from './captions.ts';
 import type { Pair } from './table-values.ts';
 import { headingWords } from './times.ts';
@@ -40,7 +39,7 @@ export function withOnePercentile(pairs: readonly Pair[]): ChosenRows {
 
   const dropped = new Set<Pair>();
   let firstWithoutMedian: Pair | undefined;
-  for (const rows of groupBy(ranked, ({ from, to }) => `${from} ${to}`).values()) {
+  for (const rows of Map.groupBy(ranked, ({ from, to }) => `${from} ${to}`).values()) {
     const chosen = rows.find(isMedian) ?? rows[0]!;
     const others = rows.filter(({ rank }) => rank !== chosen.rank);
     for (const other of others) dropped.add(other);

@@ -4,7 +4,6 @@
  */
 
 import { type Row, type Table, tablesIn } from '../../../cli/table.ts';
-import { groupBy } from '../../../engine/index.ts';
 import type { ParsedInput } from '../parsed-input.ts';
 import { hasMemberHeadings, isName } from './table-rows.ts';
 import { isMissing, isTime } from './times.ts';
@@ -36,7 +35,7 @@ function countTableRows({ rows, separator }: Table): number {
     const hasSingleWords = separator !== ' ' && cells.length > 1 && cells.every((cell) => !cell.includes(' '));
     return hasSingleWords ? [...shapes, `${cells.length} words`] : shapes;
   };
-  const byShape = groupBy(rows.flatMap(shapesOf), (shape) => shape);
+  const byShape = Map.groupBy(rows.flatMap(shapesOf), (shape) => shape);
   return rows.filter((row) => hasMostlyValues(row) || shapesOf(row).some((shape) => byShape.get(shape)!.length > 1))
     .length;
 }

@@ -9,7 +9,6 @@
  */
 
 import { bisectRight, greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { anomalyOf, isContradicted, type LogAnomaly, MOMENT_SEC, REDIAL_SEC } from './anomalies.ts';
 import {
   type Events,
@@ -100,14 +99,14 @@ function blame(lines: readonly Logged[], scene: Scene, searchDuring: SearchLooku
 
   // 1. Several members cannot reach the same peer.
   const [missed, against] = greatest(
-    groupBy(lines, ({ other }) => other),
+    Map.groupBy(lines, ({ other }) => other),
     ([, own]) => countDistinct(own, 'member'),
   )!;
   if (countDistinct(against, 'member') > 1) return [absenceOf(missed!, against, scene), ...blameWithout(missed)];
 
   // 2. One member cannot reach at least half of the cluster.
   const [member, own] = greatest(
-    groupBy(lines, (line) => line.member),
+    Map.groupBy(lines, (line) => line.member),
     ([, some]) => countDistinct(some, 'other'),
   )!;
   const [first] = own as [Logged];

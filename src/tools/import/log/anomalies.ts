@@ -8,7 +8,6 @@
  */
 
 import { greatest } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { type Events, firstIn, type Logged, overlapFinder } from './events.ts';
 
 /** Something that happened to a member, or to the cluster. words.ts says what each kind means. */
@@ -222,7 +221,7 @@ export function noticesIn(events: Events): readonly LogAnomaly[] {
     kind: LogAnomaly['kind'],
     lines: readonly Logged[],
     keyOf: (line: Logged) => string | undefined,
-  ) => [...groupBy(lines, keyOf)].map(([key, own]) => anomalyOf(kind, key, own, false));
+  ) => [...Map.groupBy(lines, keyOf)].map(([key, own]) => anomalyOf(kind, key, own, false));
   const alarms = (['no-space', 'corrupt'] as const).flatMap((kind) =>
     anomaliesBy(kind, events.of(kind), () => undefined).map((alarm) => {
       // The members apply the disarming one after the other.
@@ -231,7 +230,7 @@ export function noticesIn(events: Events): readonly LogAnomaly[] {
     }),
   );
   // A pause in the middle of one probe looks like an offset of its length.
-  const clocks = [...groupBy(events.of('clock'), ({ member, other }) => [member, other].sort().join()).values()]
+  const clocks = [...Map.groupBy(events.of('clock'), ({ member, other }) => [member, other].sort().join()).values()]
     .map((lines) => ({ ...anomalyOf('clock', lines[0]!.other, lines, false), peer: lines[0]!.member }))
     .filter(
       ({ fromSec, toSec, evidence }) =>

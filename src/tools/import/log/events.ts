@@ -5,7 +5,6 @@
  */
 
 import { bisector } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import type { LogEvent } from '../parsed-input.ts';
 
 /** A log line with its time and its writer. `other` (the peer or leader) and `former` (the previous leader) are names, not ids. */
@@ -71,7 +70,7 @@ export class Events {
       const some = this.all.filter(({ kind }) => kinds.includes(kind));
       this.lists.set(
         name,
-        groupBy(some, (event) => key && event[key]),
+        Map.groupBy(some, (event) => key && event[key]),
       );
     }
     return this.lists.get(name)!;
@@ -102,7 +101,7 @@ export function overlapFinder<Span extends Pick<Search, 'fromSec' | 'toSec' | 'h
   const byStart = bisector(({ fromSec }: Span) => fromSec);
   const groups = new Map(
     [
-      ...groupBy(
+      ...Map.groupBy(
         spans.toSorted((a, b) => a.fromSec - b.fromSec),
         keyOf,
       ),
@@ -141,7 +140,7 @@ const PROBE_SEC = 6;
  * probes.
  */
 export function withoutRoutine(events: Events): readonly Logged[] {
-  const reconnections = groupBy(events.of('peer-back'), ({ member, other }) => `${member} ${other}`);
+  const reconnections = Map.groupBy(events.of('peer-back'), ({ member, other }) => `${member} ${other}`);
   return events.all.filter(({ kind, member, other, failure, atSec }) => {
     const startSec = lastUpTo(events.by(member, 'started'), atSec)?.atSec ?? -Infinity;
     const isStartingUntil = (later: readonly Logged[]): boolean =>
@@ -181,7 +180,7 @@ export function leadersIn(events: Events): {
   readonly firstLeader: string | undefined;
 } {
   const found = events.of('leader').filter(({ other }) => other !== undefined);
-  const terms = [...groupBy(found, ({ term }) => term).values()].sort((a, b) => a[0]!.term - b[0]!.term);
+  const terms = [...Map.groupBy(found, ({ term }) => term).values()].sort((a, b) => a[0]!.term - b[0]!.term);
   const firstSec = terms[0]?.[0]?.atSec ?? Infinity;
   const lost = lastUpTo(events.of('lost-leader'), firstSec);
   const earlier =

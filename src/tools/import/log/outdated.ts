@@ -5,7 +5,6 @@
  */
 
 import { max, min, subset } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import { counted } from '../../../words/number.ts';
 import { latestTimeSec } from '../elapsed.ts';
 import { idsIn } from '../member-ids.ts';
@@ -83,7 +82,7 @@ export function outgrownLogWarning(
       source: scrape.source,
       count: idsIn(scrape).length,
     })),
-    ...[...groupBy(endpoints, ({ source }) => source)].map(([source, own]) => ({
+    ...[...Map.groupBy(endpoints, ({ source }) => source)].map(([source, own]) => ({
       source,
       count: new Set(own.map((each) => each.memberId || each)).size,
     })),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../engine/index.ts';
 import type { LogEvent } from '../parsed-input.ts';
 import type { LogLine } from './lines.ts';
 
@@ -34,7 +33,7 @@ const DISORDER_SEC = 1;
  * log.
  */
 export function writersOf(all: readonly KeptLine[]): readonly Writer[] {
-  return [...groupBy(all, ({ origin }) => origin)].flatMap(([origin, lines]): readonly Writer[] => {
+  return [...Map.groupBy(all, ({ origin }) => origin)].flatMap(([origin, lines]): readonly Writer[] => {
     if (hasOneWriter(lines)) return [{ id: idIn(lines), origin, isMixed: false, lines }];
     const parts = splitPastedLogs(lines);
     const attributed = parts.every(hasOneWriter)
@@ -43,7 +42,7 @@ export function writersOf(all: readonly KeptLine[]): readonly Writer[] {
           return part.map((line) => ({ ...line, id }));
         })
       : lines;
-    return [...groupBy(attributed, ({ id }) => id)].map(([id, own]) => ({
+    return [...Map.groupBy(attributed, ({ id }) => id)].map(([id, own]) => ({
       id,
       origin: '',
       isMixed: id === undefined,

@@ -6,7 +6,6 @@
  * command that were not understood. A *claim* is its value for one flag.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import type { MeasuredMember } from '../members.ts';
 import type { SettingsForm } from '../parsed-input.ts';
 import { memberCalled } from '../table-names.ts';
@@ -34,7 +33,7 @@ export function claimsAbout(
   members: readonly MeasuredMember[],
   setups: readonly Setup[],
 ): ReadonlyMap<string | undefined, Claims> {
-  const byMember = groupBy(setups, (setup) => memberOf(setup, members)?.name);
+  const byMember = Map.groupBy(setups, (setup) => memberOf(setup, members)?.name);
   const forAll = byMember.get(undefined) ?? [];
   const named = [...byMember].filter(([name]) => name !== undefined);
   const found = new Map<string | undefined, Claims>(
@@ -86,7 +85,7 @@ function mostCommon(all: readonly Claims[], tieOrder: typeof writtenFirst = () =
   return new Map(
     SIMULATED_FLAGS.flatMap((flag): [string, Claim][] => {
       const claims = all.flatMap((each) => each.get(flag) ?? []).sort(tieOrder);
-      const byFrequency = [...groupBy(claims, ({ value }) => value).values()].sort((a, b) => b.length - a.length);
+      const byFrequency = [...Map.groupBy(claims, ({ value }) => value).values()].sort((a, b) => b.length - a.length);
       return byFrequency.length === 0 ? [] : [[flag, byFrequency[0]![0]!]];
     }),
   );

@@ -1,7 +1,6 @@
 /* `import --prometheus`: queries the HTTP API for the metrics of etcd and kube-apiserver, and returns them as scrapes. */
 
 import { UsageError } from '../../../cli/failure.ts';
-import { groupBy } from '../../../engine/index.ts';
 import { hiddenAddress } from '../../../words/address.ts';
 import { seriesIn, warningsIn } from '../formats/prometheus-answer.ts';
 import type { DiskHistory, Gap, ParsedInput } from '../parsed-input.ts';
@@ -73,7 +72,7 @@ async function scrapesAt(query: RunningQuery, atSec: number): Promise<readonly P
 
 async function diskHistories(query: RunningQuery): Promise<readonly DiskHistory[]> {
   const found = await fetchRange(query, selector(query, FSYNCS), stepOf(query));
-  return [...groupBy(found, ({ metric }) => instanceOf(metric))].map(([endpoint, series]) => ({
+  return [...Map.groupBy(found, ({ metric }) => instanceOf(metric))].map(([endpoint, series]) => ({
     kind: 'disk-history',
     source: endpoint,
     endpoint,

@@ -85,11 +85,12 @@ class HandlingTimes {
 
   private add(member: string, method: string, us: number): void {
     const key = `${member} ${method}`;
-    let total = this.totals.get(key);
-    if (total === undefined) {
-      total = { labels: `{grpc_method="${method}"}`, member, count: 0, us: 0 };
-      this.totals.set(key, total);
-    }
+    const total = this.totals.getOrInsertComputed(key, () => ({
+      labels: `{grpc_method="${method}"}`,
+      member,
+      count: 0,
+      us: 0,
+    }));
     total.count++;
     total.us += us;
   }

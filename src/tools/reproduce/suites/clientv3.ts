@@ -6,7 +6,6 @@
  */
 
 import { LEASE_COUNTS } from '../../../analysis/verify/observed.ts';
-import { groupBy } from '../../../engine/index.ts';
 import type { Operation } from '../../../model/client/index.ts';
 import { Observations } from '../../../model/observations.ts';
 import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.ts';
@@ -112,9 +111,9 @@ function measurementOf({ metric: name, trials, ...cell }: Row, runs: Runs): Meas
 }
 
 const rows = measurements<Row>('clientv3/measured', RAW_MEASUREMENTS);
-const groups = [...groupBy(rows, ({ situation, client, server }) => `${situation} ${client} ${server}`).values()].map(
-  (own) => ({ own, runs: runsOf(own[0]!) }),
-);
+const groups = [
+  ...Map.groupBy(rows, ({ situation, client, server }) => `${situation} ${client} ${server}`).values(),
+].map((own) => ({ own, runs: runsOf(own[0]!) }));
 
 export const clientv3: Suite = {
   name: 'clientv3',

@@ -3,7 +3,6 @@
  * *small reads*: as a multiple of the time for a serializable read of 256 B. measurements/costs/README.md describes the trials.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import type { Role } from '../../../run/result.ts';
 import { cpuPerOperation, type Work } from '../cost-trials.ts';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
@@ -26,7 +25,7 @@ function cellOf({ operation, to, tls, keys, valueBytes, previousValues }: Work):
 }
 
 const table = measurements<MeasuredCost>('costs/table', RAW_MEASUREMENTS);
-const trials = [...groupBy(table, (row) => JSON.stringify(cellOf(row))).values()].map((rows) => {
+const trials = [...Map.groupBy(table, (row) => JSON.stringify(cellOf(row))).values()].map((rows) => {
   const work = rows[0]!;
   const runs: Runs = {
     scenario: 'reproduce/costs',

@@ -6,7 +6,6 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import type { Role } from '../../../run/result.ts';
 import { median } from '../../../run/statistics/statistics.ts';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
@@ -82,7 +81,7 @@ type HeldOutStart = Record<(typeof COLUMNS)[number] | 'egress_delay_ms', number>
 
 /** The starts that were held out while the model was built. They are validation until one of them leads to a change. */
 const VALIDATION = [
-  ...groupBy(
+  ...Map.groupBy(
     measurements<HeldOutStart>('kubernetes-1.34/validation-times', RAW_MEASUREMENTS),
     (start) => `${start.egress_delay_ms} ${start.balancer}`,
   ).values(),

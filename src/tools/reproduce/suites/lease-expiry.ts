@@ -4,7 +4,6 @@
  * A lease's *lateness* is the time from the end of its TTL until its key is deleted.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import { mean } from '../../../run/statistics/statistics.ts';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
 import { average } from '../results.ts';
@@ -61,7 +60,7 @@ function rowsOf(scenario: string, trials: readonly Trial[]): { readonly runs: Ru
   return { runs, figures };
 }
 
-const trialsByScenario = groupBy(measurements<Trial>('lease-expiry', RAW_MEASUREMENTS), ({ scenario }) => scenario);
+const trialsByScenario = Map.groupBy(measurements<Trial>('lease-expiry', RAW_MEASUREMENTS), ({ scenario }) => scenario);
 const rows = [...trialsByScenario].map(([scenario, trials]) => rowsOf(scenario, trials));
 
 /** Source: measurements/lease-expiry.csv, means of the trials on etcd 3.6.18. */

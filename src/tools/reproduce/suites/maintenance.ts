@@ -4,7 +4,6 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { groupBy } from '../../../engine/index.ts';
 import { mean } from '../../../run/statistics/statistics.ts';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.ts';
 import { average } from '../results.ts';
@@ -55,7 +54,7 @@ function rowsOf(plan: Plan, trials: readonly Trial[]): { readonly runs: Runs; re
   return { runs, figures };
 }
 
-const trialsByPlan = groupBy(measurements<Trial>('maintenance/trials', RAW_MEASUREMENTS), ({ plan }) => plan);
+const trialsByPlan = Map.groupBy(measurements<Trial>('maintenance/trials', RAW_MEASUREMENTS), ({ plan }) => plan);
 // Importing the library reads this file, so it is JSON, which is faster to parse than YAML.
 const plans: readonly Plan[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}maintenance/plans.json`, 'utf8'));
 const rows = plans.map((plan) => rowsOf(plan, trialsByPlan.get(plan.name)!));

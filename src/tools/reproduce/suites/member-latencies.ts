@@ -1,4 +1,3 @@
-import { groupBy } from '../../../engine/index.ts';
 import type { Request } from '../../../model/api/index.ts';
 import type { ClientEvent } from '../../../model/client/index.ts';
 import { Observations } from '../../../model/observations.ts';
@@ -31,7 +30,7 @@ export function memberLatencies(scenario: ResolvedScenario, replication: number)
   });
   const { startUs } = runScenario(scenario, { replication, document: {}, version: '', observations });
   const counted = ended.filter(({ invokedUs }) => invokedUs >= startUs + WARM_UP_US);
-  const quantiles = [...groupBy(counted, ({ key }) => key)].flatMap(([key, alike]) => {
+  const quantiles = [...Map.groupBy(counted, ({ key }) => key)].flatMap(([key, alike]) => {
     const times = alike.map(({ ms }) => ms);
     return [
       [`${key} p50`, quantile(times, 0.5)],

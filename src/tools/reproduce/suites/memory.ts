@@ -5,7 +5,6 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { groupBy } from '../../../engine/index.ts';
 import { prefixRangeEnd } from '../../../model/api/index.ts';
 import type { EtcdClient } from '../../../model/client/index.ts';
 import { prefillOf } from '../../../model/etcd/database/prefill.ts';
@@ -35,7 +34,9 @@ interface MeasuredLoad {
 /** One row per distinct load, from the measurements that fitted the model (`calibration`) or were held out (`validation`). */
 function rowsOf(role: Role): readonly { readonly runs: Runs; readonly measurement: Measurement }[] {
   const trials = measurements<MeasuredLoad>(`memory/${role}`, RAW_MEASUREMENTS);
-  const byLoad = groupBy(trials, ({ keys, valueBytes, readers, limit }) => [keys, valueBytes, readers, limit].join());
+  const byLoad = Map.groupBy(trials, ({ keys, valueBytes, readers, limit }) =>
+    [keys, valueBytes, readers, limit].join(),
+  );
   return [...byLoad.values()].map((rows) => {
     const trial = rows[0]!;
     const { keys, valueBytes, readers, limit } = trial;

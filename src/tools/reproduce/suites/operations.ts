@@ -7,7 +7,6 @@
  */
 
 import { sum } from 'd3-array';
-import { groupBy } from '../../../engine/index.ts';
 import type { Request } from '../../../model/api/index.ts';
 import { BackgroundTraffic } from '../../../run/background-traffic.ts';
 import { Cluster } from '../../../run/cluster.ts';
@@ -80,7 +79,7 @@ const DELETIONS = [
 
 /** Reads a CSV table, and groups the rows that repeat the same measurement. */
 function groups<Row>(table: string, keyOf: (row: Row) => string): readonly (readonly Row[])[] {
-  return [...groupBy(measurements<Row>(table), keyOf).values()];
+  return [...Map.groupBy(measurements<Row>(table), keyOf).values()];
 }
 
 const defragmentations = DEFRAGMENTATIONS.map((rows) => {

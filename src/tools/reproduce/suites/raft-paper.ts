@@ -215,9 +215,7 @@ export function readCurves(text: string, fileName: string): Curves {
     if (!(Number(shortest) <= Number(longest)) || !(timeMs >= 0 && timeMs < Number.POSITIVE_INFINITY)) {
       throw new Error(`${fileName}:${i + 1}: expected range,share,time in ms (150-300,0.5,171.3), found ${line}`);
     }
-    const times = curves.get(range);
-    if (times === undefined) curves.set(range, [timeMs]);
-    else times.push(timeMs);
+    curves.getOrInsert(range, []).push(timeMs);
   }
   if (curves.size === 0) throw new Error(`${fileName}: no elections in it`);
   return curves;

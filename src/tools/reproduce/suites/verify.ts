@@ -88,8 +88,9 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
   const verdicts = new WeakMap<Results, readonly MetricVerdict[]>();
   const figures = Object.entries(values).map(([name, measured]): Measurement => {
     const verdictIn = (results: Results): MetricVerdict => {
-      if (!verdicts.has(results)) verdicts.set(results, judgeValues([values], ruleOf(results.samplesOf(runs))));
-      return verdicts.get(results)!.find(({ metric }) => metric === name)!;
+      return verdicts
+        .getOrInsertComputed(results, () => judgeValues([values], ruleOf(results.samplesOf(runs))))
+        .find(({ metric }) => metric === name)!;
     };
     const unit = unitOf(name);
     return {

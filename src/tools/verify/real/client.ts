@@ -75,8 +75,7 @@ export class RealProgram {
   /** A connection to one member for streaming calls, which bypasses the channels and the balancer. */
   connectionTo(endpoint: string): Client {
     const { connections, parts } = this;
-    if (!connections.has(endpoint)) connections.set(endpoint, openConnection(parts.addressOf(endpoint)));
-    return connections.get(endpoint)!;
+    return connections.getOrInsertComputed(endpoint, () => openConnection(parts.addressOf(endpoint)));
   }
 
   /** Opens a watch or keep-alive stream at one member. @param requiresLeader whether a member without a leader closes it */

@@ -25,8 +25,7 @@ export class FairQueue {
   /** Calls `send` at once, unless the flow has used up its turn. */
   add(flowKey: string, send: () => void): void {
     if (this.flows.size === 0) this.later(this.nextTurn);
-    const flow = this.flows.get(flowKey) ?? { sent: 0, waiting: [] };
-    this.flows.set(flowKey, flow);
+    const flow = this.flows.getOrInsertComputed(flowKey, () => ({ sent: 0, waiting: [] }));
     if (flow.sent++ < PACKETS_PER_TURN) send();
     else flow.waiting.push(send);
   }

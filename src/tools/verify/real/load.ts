@@ -227,8 +227,7 @@ export class RealLoad implements RealWorkload {
     const key = JSON.stringify([name, balancer]);
     const config = { ...this.scenario.client, balancer };
     const parts = { name, ...reach, names: this.cluster.names, config, streams: this.simulator.streams };
-    if (!this.programs.has(key)) this.programs.set(key, new RealProgram(parts));
-    return this.programs.get(key)!;
+    return this.programs.getOrInsertComputed(key, () => new RealProgram(parts));
   }
 
   /** A client as workloads use it, whose requests go into the history. */

@@ -13,7 +13,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@grpc/grpc-js';
 import { SIMULATED_CALL_MS } from '../../../analysis/verify/allowance.ts';
 import { operationOf } from '../../../analysis/verify/observed.ts';
-import { groupBy } from '../../../engine/index.ts';
 import { median } from '../../../run/statistics/statistics.ts';
 import { nowUs } from './clock.ts';
 import type { RealCluster } from './etcd-cluster.ts';
@@ -92,7 +91,7 @@ export class OverheadMeter {
       return calls * clientMs + hops * hopMs + payloadMs + exchanges * this.tracerMs;
     };
     const succeeded = requests.filter(({ endedUs, error }) => endedUs !== undefined && error === undefined);
-    const operations = [...groupBy(succeeded, ({ kind }) => operationOf(kind))];
+    const operations = [...Map.groupBy(succeeded, ({ kind }) => operationOf(kind))];
     return {
       overheadMs: clientMs + 2 * hopMs,
       overheadsMs: Object.fromEntries(operations.map(([name, own]) => [name, median(own.map(overheadMsOf))])),

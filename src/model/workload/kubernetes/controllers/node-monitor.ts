@@ -4,7 +4,7 @@
  * size until it is first written. `minions` is the name under which Kubernetes stores nodes.
  */
 
-import { all, groupBy, type Process, sleep, spawn } from '../../../../engine/index.ts';
+import { all, type Process, sleep, spawn } from '../../../../engine/index.ts';
 import type { KeyValue } from '../../../api/index.ts';
 import type { ApiClient } from '../../apiserver/api-client.ts';
 import type { ApiserverPool } from '../apiserver-pool.ts';
@@ -211,5 +211,5 @@ function prefilledPodsByNode(pods: readonly KeyValue[], nodes: number): Readonly
     return node === PREFILLED || prefilledBytes !== undefined;
   });
   let index = 0;
-  return groupBy(prefilled, () => index++ % nodes);
+  return Map.groupBy(prefilled, () => index++ % nodes);
 }

@@ -7,7 +7,6 @@
  * or has failed to create it.
  */
 
-import { groupBy } from '../../../../engine/index.ts';
 import type { KeyValue } from '../../../api/index.ts';
 import type { RequestKind } from '../../open-requests.ts';
 import type { WorkloadEnv } from '../../workload.ts';
@@ -103,7 +102,7 @@ export class PodRecord {
     const { simulator, openRequests } = this.env;
     const { kubeletUs, perCallUs, nodes } = this.idleWaits;
     const beforeTimersUs = simulator.nowUs - kubeletUs;
-    const pending = groupBy([...existing].filter(isPending), (pod) => stateOf<PodState>(pod).owner ?? pod.key);
+    const pending = Map.groupBy([...existing].filter(isPending), (pod) => stateOf<PodState>(pod).owner ?? pod.key);
     for (const [source, { requestedUs, batchSize, startedCount, isAbandoned }] of this.unfinished) {
       const queueUs = (batchSize - 1) * CALLS_PER_POD * perCallUs;
       const othersOnNode = Math.ceil(batchSize / Math.max(nodes, 1)) - 1;
