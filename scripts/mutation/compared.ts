@@ -4,10 +4,10 @@
 //   node scripts/mutation/compared.ts ./etcdsim-raft
 
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleWith } from './bundle.ts';
+import { journalRows } from './journal.ts';
 import { MUTATIONS } from './method.ts';
 import { sample } from './sample.ts';
 
@@ -27,13 +27,11 @@ if (process.argv.length !== 3) {
   console.error('error: expected the program built from driver/raft');
   process.exit(2);
 }
-const raft = resolve(process.argv[2]);
+const raft = resolve(process.argv[2]!);
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
-const journal = readFileSync('results/check-power/mutations.jsonl', 'utf8')
-  .trim()
-  .split('\n')
-  .map((line) => JSON.parse(line));
-const ids = journal.filter(({ file, result }) => file.startsWith('raft/') && result === 'survived').map(({ id }) => id);
+const ids = journalRows()
+  .filter(({ file, result }) => file.startsWith('raft/') && result === 'survived')
+  .map(({ id }) => id);
 const survivors = (await sample(Number.POSITIVE_INFINITY, MUTATIONS.seed)).drawn.filter(({ id }) => ids.includes(id));
 let caught = 0;
 for (const mutation of survivors) {

@@ -1,7 +1,7 @@
 // The mechanical changes that the last full measurement of check-power found and today's search does not, each with the reason.
 // Empty this list after a full measurement.
 
-export const KNOWN_LOSSES = {
+export const KNOWN_LOSSES: Readonly<Record<string, string>> = {
   '0c37e48b': 'a leader that drops concurrent proposals is now reported only as a slow recovery',
   '03d39013': 'a request timer that stops for good is found only with few seeds',
   '0aa564e8': 'appends that carry too few entries are found only with about half of the seeds',

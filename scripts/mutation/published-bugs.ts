@@ -5,15 +5,31 @@
 // `etcdsim check` gave a variant 2,400 runs of the Raft core.
 
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import type { Schedule, Variant } from '../../src/index.ts';
+import { levelOf } from '../../src/search/levels.ts';
+import { type Library, libraryIn } from '../built-library.ts';
 import { recordPerLine } from '../record-per-line.ts';
 import { recordSources } from '../result-sources.ts';
 import { PUBLISHED } from './method.ts';
-import { BUGS } from './published/bugs.ts';
+import { BUGS, type ProgramEdit, type PublishedBug } from './published/bugs.ts';
+
+interface SearchResult {
+  readonly result: 'found' | 'missed' | 'other violation';
+  readonly level?: string;
+  readonly property?: string;
+}
+
+/** A row of results/published-bugs/searches.json. */
+export interface PublishedBugSearch extends SearchResult {
+  readonly bug: string;
+  readonly imitates: string;
+  readonly isHeldOut: boolean;
+  readonly seed: string;
+}
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const { values: options, positionals: names } = parseArgs({
@@ -21,11 +37,10 @@ const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
 });
 const checkout = resolve(options.checkout ?? ROOT);
-const libraryIn = (folder) => createRequire(import.meta.url)(join(folder, 'dist/program/library.cjs'));
 const unedited = libraryIn(checkout);
 
 /** Copies the program into `folder`, and edits it. @returns its library */
-function editedLibrary(folder, edits) {
+function editedLibrary(folder: string, edits: readonly ProgramEdit[]): Library {
   const program = join(folder, 'dist/program');
   cpSync(join(checkout, 'dist/program'), program, { recursive: true });
   for (const name of ['package.json', 'node_modules']) symlinkSync(join(checkout, name), join(folder, name));
@@ -39,7 +54,7 @@ function editedLibrary(folder, edits) {
 }
 
 /** A violation counts only if its schedule passes without the bug. */
-async function search({ variant, withoutFaults }, library, seed) {
+async function search({ variant, withoutFaults }: PublishedBug, library: Library, seed: string): Promise<SearchResult> {
   const coreRuns = variant && options['variant-core-runs'];
   const subject = { ...(variant && { variant: variant(true) }), ...(withoutFaults && { withoutFaults }) };
   try {
@@ -49,11 +64,11 @@ async function search({ variant, withoutFaults }, library, seed) {
     if (!(error instanceof library.CounterexampleError)) throw error;
     const { schedule, violation } = error.counterexample;
     const result = passes(schedule, variant?.(false)) ? 'found' : 'other violation';
-    return { result, level: schedule.level ?? 'members', property: violation.property };
+    return { result, level: levelOf(schedule), property: violation.property };
   }
 }
 
-function passes(schedule, variant) {
+function passes(schedule: Schedule, variant: Variant | undefined): boolean {
   try {
     unedited.checkSchedule(schedule, variant && { variant });
     return true;
@@ -63,7 +78,7 @@ function passes(schedule, variant) {
   }
 }
 
-const rows = [];
+const rows: PublishedBugSearch[] = [];
 const work = mkdtempSync(join(tmpdir(), 'published-bugs-'));
 try {
   for (const bug of BUGS.filter(({ name }) => names.length === 0 || names.includes(name))) {

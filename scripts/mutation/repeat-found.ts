@@ -4,19 +4,35 @@
 // now ends in any other way. A change is *gone* if its line of the model has been edited since, so that it cannot be made any more.
 // A *known loss* is a change whose search is expected to pass (known-losses.ts).
 
-/**
- * @param {{ id: string, result: string }[]} rows the rows of the journal to repeat
- * @param changes every change that can be made to the present source
- * @param search makes a change, runs a default search, and resolves to an object with its `result`, and the `run` of any violation
- * @param {Record<string, string>} knownLosses the reason for each known loss, by id
- * @returns the ids of the changes by outcome, and in `surprises` a sentence for each outcome that was not expected
- */
-export async function repeatFound(rows, { changes, search, knownLosses, print }) {
+interface Outcome {
+  readonly result: string;
+  /** The run of any violation. */
+  readonly run?: number;
+}
+
+interface RepeatOptions<Change> {
+  /** Every change that can be made to the present source. */
+  readonly changes: readonly Change[];
+  /** Makes a change, and runs a default search. */
+  readonly search: (change: Change) => Promise<Outcome>;
+  /** The reason for each known loss, by id. */
+  readonly knownLosses: Readonly<Record<string, string>>;
+  readonly print: (line: string) => void;
+}
+
+/** The ids of the changes by outcome, and in `surprises` a sentence for each outcome that was not expected. */
+type Repetition = Record<'found' | 'lost' | 'gone' | 'surprises', string[]>;
+
+/** @param rows the rows of the journal to repeat */
+export async function repeatFound<Change extends { readonly id: string }>(
+  rows: readonly { readonly id: string; readonly result: string }[],
+  { changes, search, knownLosses, print }: RepeatOptions<Change>,
+): Promise<Repetition> {
   const ids = rows.filter(({ result }) => result === 'found').map(({ id }) => id);
-  const outcomes = { found: [], lost: [], gone: [], surprises: [] };
+  const outcomes: Repetition = { found: [], lost: [], gone: [], surprises: [] };
   for (const [i, id] of ids.entries()) {
     const change = changes.find((each) => each.id === id);
-    const outcome = change === undefined ? { result: 'gone' } : await search(change);
+    const outcome: Outcome = change === undefined ? { result: 'gone' } : await search(change);
     // A panic in one of the first runs counts as a crash in the journal. Here it only means that the search finds the change sooner.
     const result = outcome.run === undefined ? outcome.result : 'found';
     print(`${i + 1}/${ids.length} ${id} ${result}`);

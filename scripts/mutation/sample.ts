@@ -2,7 +2,21 @@
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { Instrumenter } from '@stryker-mutator/instrumenter';
+import { Instrumenter, type NodePath } from '@stryker-mutator/instrumenter';
+
+/** One mechanical change. */
+export interface Mutation {
+  readonly id: string;
+  readonly half: 'training' | 'held-out';
+  /** Relative to src/model/. */
+  readonly file: string;
+  readonly line: number;
+  /** The code before and after the change, shortened for display. */
+  readonly original: string;
+  readonly replacement: string;
+  /** The whole file after the change. */
+  readonly code: string;
+}
 
 const MEMBER = ['applier', 'proposals', 'raft-driver', 'read-index', 'roster', 'snapshotter', 'wal'];
 
@@ -10,13 +24,15 @@ const MEMBER = ['applier', 'proposals', 'raft-driver', 'read-index', 'roster', '
  * A change's id is a hash of its line, so renaming something there would redraw the sample. This maps the hashes of such lines to
  * the ids that they had before, so that they keep their place in the sample, their half and their label.
  */
-const EARLIER_IDS = JSON.parse(readFileSync(new URL('earlier-ids.json', import.meta.url), 'utf8'));
+const EARLIER_IDS: Readonly<Record<string, string>> = JSON.parse(
+  readFileSync(new URL('earlier-ids.json', import.meta.url), 'utf8'),
+);
 
 /** Log lines, metrics, events and the texts of assertions do not affect behaviour. */
 const BYSTANDERS =
   /^(?:[\w.?]*\b(?:info|debug|warn|logger|publish|metrics|reporter|messageLog)\b|violated$|invariant$)/;
 const ignorer = {
-  shouldIgnore(path) {
+  shouldIgnore(path: NodePath): string | undefined {
     const isCall = path.isCallExpression() || path.isOptionalCallExpression();
     if (isCall && BYSTANDERS.test(path.get('callee').toString())) return 'output';
     const name = path.isFunction() ? (path.node.id ?? path.node.key)?.name : undefined;
@@ -29,8 +45,10 @@ const ignorer = {
  *
  * A hash of each change decides whether it is drawn and for which half, so an edit elsewhere does not change the sample.
  */
-export async function sample(size, seed) {
-  const raft = readdirSync('src/model/raft', { recursive: true }).filter((name) => name.endsWith('.ts'));
+export async function sample(size: number, seed: string): Promise<{ population: number; drawn: Mutation[] }> {
+  const raft = readdirSync('src/model/raft', { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.ts'),
+  );
   const names = [
     ...raft.map((name) => `raft/${name.replaceAll('\\', '/')}`),
     ...MEMBER.map((name) => `etcd/${name}.ts`),
@@ -42,11 +60,11 @@ export async function sample(size, seed) {
     excludedMutations: [],
     ignorers: [ignorer],
   });
-  const seen = new Map();
+  const seen = new Map<string, number>();
   const all = mutants
     .filter(({ status }) => status !== 'Ignored')
-    .map(({ fileName: file, location: { start, end }, replacement, mutatorName }) => {
-      const { content } = files.find(({ name }) => name === file);
+    .map(({ fileName: file, location: { start, end }, replacement, mutatorName }): Mutation => {
+      const { content } = files.find(({ name }) => name === file)!;
       const lines = content.split('\n');
       const [from, to] = [start, end].map(({ line, column }) =>
         lines.slice(0, line).reduce((sum, each) => sum + each.length + 1, column),
@@ -72,6 +90,6 @@ export async function sample(size, seed) {
   return { population: all.length, drawn };
 }
 
-function short(code) {
+function short(code: string): string {
   return code.replace(/\s+/g, ' ').slice(0, 100);
 }

@@ -14,17 +14,18 @@
 // stale. Otherwise it exits with 1. With ids, it repeats just those changes, and records nothing.
 
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { version } from '../../src/cli/package-info.ts';
 import { recordPerLine } from '../record-per-line.ts';
 import { recordSources } from '../result-sources.ts';
 import { bundleWith } from './bundle.ts';
+import { JOURNAL, journalRows, type SearchOutcome } from './journal.ts';
 import { KNOWN_LOSSES } from './known-losses.ts';
 import { MUTATIONS } from './method.ts';
 import { repeatFound } from './repeat-found.ts';
-import { sample } from './sample.ts';
+import { type Mutation, sample } from './sample.ts';
 
-const JOURNAL = 'results/check-power/mutations.jsonl';
 const MANIFEST = 'results/check-power/manifest.json';
 /** A bug that is found within this many runs of a level would not survive even a first test. */
 const IMMEDIATE_RUNS = 3;
@@ -38,7 +39,7 @@ const SEARCH = `
   );
 `;
 
-function search(bundle) {
+function search(bundle: string): SearchOutcome {
   // The limit on CPU time ends a loop that never returns, however busy the machine is.
   const command = `ulimit -t ${MAX_CPU_SECONDS}; exec "$0" --max-old-space-size=1000 --min-semi-space-size=96 --max-semi-space-size=96 -e "$1" "$2"`;
   const { status, signal, stdout, stderr } = spawnSync('sh', ['-c', command, process.execPath, SEARCH, bundle], {
@@ -46,30 +47,25 @@ function search(bundle) {
   });
   if (signal === 'SIGINT') process.exit(130);
   if (status !== 0) return { result: 'crashed', property: /^\w*Error/m.exec(stderr)?.[0] ?? 'endless loop' };
-  const found = JSON.parse(stdout);
+  const found: Omit<SearchOutcome, 'result'> = JSON.parse(stdout);
   if (found.property === undefined) return { result: 'survived' };
-  return { result: found.property === 'No Panic' && found.run <= IMMEDIATE_RUNS ? 'crashed' : 'found', ...found };
+  return { result: found.property === 'No Panic' && found.run! <= IMMEDIATE_RUNS ? 'crashed' : 'found', ...found };
 }
 
-async function searchWith(mutation) {
+async function searchWith(mutation: Mutation): Promise<SearchOutcome> {
   const folder = await bundleWith(mutation, { name: mutation.half, input: ['src/search/explore.ts'] });
   return search(`${folder}/explore.cjs`);
 }
 
-const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'));
+const readJson = (path: string): object => JSON.parse(readFileSync(path, 'utf8'));
 
-function journalRows() {
-  const lines = existsSync(JOURNAL) ? readFileSync(JOURNAL, 'utf8').split('\n') : [];
-  return lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line));
-}
-
-function fail(message, exitCode) {
+function fail(message: string, exitCode: number): never {
   console.error(`error: ${message}`);
   process.exit(exitCode);
 }
 
 /** Names the survivors without a label, and the labels of changes that the search has found. */
-function printLabelsToUpdate() {
+function printLabelsToUpdate(): void {
   const labels = readJson('scripts/mutation/labels.json');
   for (const { id, result, file, line } of journalRows()) {
     if (result === 'survived' && !(id in labels)) console.log(`add a label: ${id} (${file}:${line}) has survived`);
@@ -78,7 +74,7 @@ function printLabelsToUpdate() {
 }
 
 /** Searches for each change that the journal lacks. @param half undefined for both halves */
-async function measure(half) {
+async function measure(half: string | undefined): Promise<void> {
   mkdirSync('results/check-power', { recursive: true });
   const doneIds = journalRows().map(({ id }) => id);
   const { population, drawn } = await sample(MUTATIONS.size, MUTATIONS.seed);
@@ -92,14 +88,14 @@ async function measure(half) {
 
   // A resumed journal may contain rows from an earlier version of the sources.
   if (left.length === drawn.length) {
-    writeFileSync(MANIFEST, recordPerLine({ version: readJson('package.json').version, ...MUTATIONS }));
+    writeFileSync(MANIFEST, recordPerLine({ version: version(), ...MUTATIONS }));
     recordSources('check-power');
   }
   printLabelsToUpdate();
 }
 
 /** Repeats the found changes with these ids, or all found changes if there are no ids. */
-async function repeat(ids) {
+async function repeat(ids: readonly string[]): Promise<void> {
   const rows = journalRows().filter(({ id }) => ids.length === 0 || ids.includes(id));
   const unknown = ids.find((id) => !rows.some((row) => row.id === id && row.result === 'found'));
   if (unknown !== undefined) fail(`${JOURNAL} does not list ${unknown} as found`, 2);
@@ -121,8 +117,12 @@ async function repeat(ids) {
   if (ids.length > 0) return;
 
   // `version` stays that of the last full measurement.
-  const { version } = readJson('package.json');
-  const repeated = { version, found: found.length, gone: gone.length, lost: lost.map((id) => KNOWN_LOSSES[id]) };
+  const repeated = {
+    version: version(),
+    found: found.length,
+    gone: gone.length,
+    lost: lost.map((id) => KNOWN_LOSSES[id]),
+  };
   writeFileSync(MANIFEST, recordPerLine({ ...readJson(MANIFEST), repeated }));
   recordSources('check-power');
 }

@@ -1,4 +1,4 @@
-// Records the run in which the default search of `etcdsim check` finds each built-in mutant. Needs a build, and takes about ten minutes.
+// Records the run in which the default search of `etcdsim check` finds each built-in mutant. It takes about ten minutes.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mutants } from '../../src/checking/mutants/index.ts';
@@ -7,7 +7,16 @@ import { recordPerLine } from '../record-per-line.ts';
 import { recordSources } from '../result-sources.ts';
 import { MUTANTS } from './method.ts';
 
-const rows = [];
+/** A row of results/seeded-bugs/mutants.json. A search that has missed its mutant has no level, run or property. */
+export interface MutantSearch {
+  readonly mutant: string;
+  readonly seed: string;
+  readonly level?: string | undefined;
+  readonly run?: number | undefined;
+  readonly property?: string | undefined;
+}
+
+const rows: MutantSearch[] = [];
 for (const mutant of mutants.filter(({ equivalent }) => !equivalent)) {
   for (const seed of MUTANTS.seeds) {
     const { found } = await explore({ seed, mutant });

@@ -4,7 +4,7 @@
 // For each variant with a bug, `etcdsim check` finds a counterexample. The variant is then edited in place, so that the code with the
 // bug is no longer at hand: three times in a way that keeps the bug, and once with its true fix.
 
-import { spawnSync } from 'node:child_process';
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
 /** The lease of examples/variants/lease-reads.js, with a condition of its own under which the leader has none. */
-const lease = (hasNone) => `
+const lease = (hasNone: string): string => `
   holdsLease(m) {
     const bound = m.followers.filter(({ ackedUs }) => ackedUs > m.clockUs - 0.9 * m.electionTimeoutUs).length;
     return !(${hasNone}) && 2 * (bound + 1) > m.voters.length;
@@ -22,12 +22,12 @@ const lease = (hasNone) => `
   mayCampaign: (m, { isTransfer }) => isTransfer || m.clockUs - m.leaderHeardUs >= m.electionTimeoutUs`;
 const LEASE_FAULTS = '[{at: 1s, action: move-leader, target: follower}, {at: 2s, action: partition, target: leader}]';
 
-const quorum = (decision, condition) =>
+const quorum = (decision: string, condition: string): string =>
   `${decision}: (m, { members, voters }) => ${condition}, allowsMembershipChange: () => false`;
 const MAJORITY = '2 * members.length > voters.length';
 
 /** By name: the decisions with the bug, those with its fix, and further arguments of `check`. */
-const BUGS = {
+const BUGS: Readonly<Record<string, readonly [bug: string, fix: string, checkArguments?: readonly string[]]>> = {
   'leader-reads-locally': ["readsLocally: (m) => m.role === 'leader'", 'readsLocally: () => false'],
   'idle-follower-reads-locally': [
     "readsLocally: (m) => m.role === 'follower' && m.appliedIndex === m.lastIndex",
@@ -68,7 +68,7 @@ const EDITS = {
 };
 
 /** Which of the tests of `replay --fixed` has failed, if any. */
-function outcomeOf({ status, stderr }) {
+function outcomeOf({ status, stderr }: SpawnSyncReturns<string>): string {
   if (status === 0) return 'passes';
   if (status !== 1) return `exit code ${status}: ${stderr.trim()}`;
   if (stderr.includes('the recorded steps pass')) return 'fails in the search';
@@ -78,9 +78,9 @@ function outcomeOf({ status, stderr }) {
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUGS);
 const passed = { edits: 0, fixes: 0 };
 for (const name of names) {
-  const [bug, fix, checkArguments = []] = BUGS[name];
+  const [bug, fix, checkArguments = []] = BUGS[name]!;
   const folder = mkdtempSync(join(tmpdir(), 'timing-edits-'));
-  const etcdsim = (decisions, edit, args) => {
+  const etcdsim = (decisions: string, edit: string, args: readonly string[]): SpawnSyncReturns<string> => {
     const code = `const own = { ${decisions} };\nexport default { name: 'mine', summary: 'a test', decisions: { ...own, ${edit} } };\n`;
     writeFileSync(join(folder, 'mine.mjs'), code);
     return spawnSync(process.execPath, [MAIN, ...args], { cwd: folder, encoding: 'utf8' });
@@ -97,9 +97,9 @@ for (const name of names) {
     '1',
   ]);
   if (search.status !== 1) throw new Error(`check has not found ${name}: ${search.stdout}${search.stderr}`);
-  const file = readdirSync(join(folder, 'counterexamples')).find((each) => each.endsWith('.json'));
+  const file = readdirSync(join(folder, 'counterexamples')).find((each) => each.endsWith('.json'))!;
   const replay = ['replay', join('counterexamples', file), '--fixed'];
-  console.log(`${name}: ${/^found in .*/m.exec(search.stdout)[0]}; ${/^violated: .*/m.exec(search.stdout)[0]}`);
+  console.log(`${name}: ${/^found in .*/m.exec(search.stdout)![0]}; ${/^violated: .*/m.exec(search.stdout)![0]}`);
 
   for (const [editName, edit] of Object.entries(EDITS)) {
     const result = etcdsim(bug, edit, replay);

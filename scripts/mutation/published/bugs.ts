@@ -3,15 +3,28 @@
 //
 // The search was improved until it found the first group. The `isHeldOut` ones were chosen before that, and never used for it.
 
+import type { Variant } from '../../../src/index.ts';
 import * as variants from './variants.ts';
 
+export type ProgramEdit = readonly [pattern: RegExp, replacement: string];
+
+export interface PublishedBug {
+  readonly name: string;
+  readonly imitates: string;
+  readonly isHeldOut?: boolean;
+  readonly variant?: (hasBug: boolean) => Variant;
+  readonly edits?: readonly ProgramEdit[];
+  /** The faults that the search leaves out. */
+  readonly withoutFaults?: readonly string[];
+}
+
 /** The installation of a snapshot takes the backend's lock for ever, if the condition holds. */
-const snapshotDeadlocks = (condition) => [
+const snapshotDeadlocks = (condition: string): readonly ProgramEdit[] => [
   [/\*takeOverDatabase\(\) \{/, `$& if (${condition}) this.parts.backend.hold(() => {});`],
 ];
 
 /** A defragmentation commits the pending writes without the applied index, so after a crash they are applied again. */
-const APPLIES_TWICE = [
+const APPLIES_TWICE: readonly ProgramEdit[] = [
   [
     /if \(isNew\)\s+file\.appliedIndex = entry\.index;/,
     `$&
@@ -33,7 +46,7 @@ const APPLIES_TWICE = [
   ],
 ];
 
-export const BUGS = [
+export const BUGS: readonly PublishedBug[] = [
   { name: 'non-voter-refuses-votes', imitates: 'etcd 10998', variant: variants.nonVoterRefusesVotes },
   { name: 'stranger-gets-no-vote', imitates: 'hashicorp/raft 526, loosely', variant: variants.strangerGetsNoVote },
   { name: 'three-confirm', imitates: 'a read quorum that is too small for six voters', variant: variants.threeConfirm },

@@ -1,16 +1,23 @@
 // Variants that imitate published bugs, for ../published-bugs.ts. Each function takes whether its bug is switched on.
 // The imitations are model-labelled.
 
-const variant = (name, parts) => ({ name, summary: 'imitates a published bug', ...parts });
+import type { OptionDeclarations, Variant, VariantMember } from '../../../src/index.ts';
 
-export const nonVoterRefusesVotes = (hasBug) =>
+function variant<Memory>(
+  name: string,
+  parts: Pick<Variant<OptionDeclarations, Memory>, 'remember' | 'decisions'>,
+): Variant<OptionDeclarations, Memory> {
+  return { name, summary: 'imitates a published bug', ...parts };
+}
+
+export const nonVoterRefusesVotes = (hasBug: boolean): Variant =>
   variant('non-voter-refuses-votes', {
     decisions: {
       grantsVote: (member, { etcd }) => etcd && (!hasBug || member.isJoint || member.voters.includes(member.name)),
     },
   });
 
-export const strangerGetsNoVote = (hasBug) =>
+export const strangerGetsNoVote = (hasBug: boolean): Variant =>
   variant('stranger-gets-no-vote', {
     decisions: {
       grantsVote: ({ isJoint, voters }, { etcd, candidate }) =>
@@ -18,14 +25,14 @@ export const strangerGetsNoVote = (hasBug) =>
     },
   });
 
-export const threeConfirm = (hasBug) =>
+export const threeConfirm = (hasBug: boolean): Variant =>
   variant('three-confirm', {
     decisions: { isReadQuorum: (_member, { members, etcd }) => etcd || (hasBug && members.length >= 3) },
   });
 
-export const formerLeaderGetsNoPreVote = (hasBug) =>
+export const formerLeaderGetsNoPreVote = (hasBug: boolean): Variant =>
   variant('former-leader-gets-no-pre-vote', {
-    remember: () => ({ lastLeader: undefined }),
+    remember: (): { lastLeader: string | undefined } => ({ lastLeader: undefined }),
     decisions: {
       onMessage({ leader, memory }) {
         memory.lastLeader = leader ?? memory.lastLeader;
@@ -35,31 +42,33 @@ export const formerLeaderGetsNoPreVote = (hasBug) =>
     },
   });
 
-export const oldResponsesConfirmReads = (hasBug) =>
+export const oldResponsesConfirmReads = (hasBug: boolean): Variant =>
   variant('old-responses-confirm-reads', {
     // By follower: the term of its last response to a heartbeat.
-    remember: () => new Map(),
+    remember: () => new Map<string, number>(),
     decisions: {
       onMessage({ memory, term: ownTerm }, { type, from, term }) {
         if (type === 'MsgHeartbeatResp' && term === ownTerm) memory.set(from, term);
       },
       isReadQuorum({ memory, term }, { members, voters }) {
-        const counted = voters.filter((name) => members.includes(name) || (hasBug && memory.get(name) < term));
+        const counted = voters.filter(
+          (name) => members.includes(name) || (hasBug && (memory.get(name) ?? term) < term),
+        );
         return 2 * counted.length > voters.length;
       },
     },
   });
 
-const isBound = (member) => member.clockUs - member.leaderHeardUs < member.electionTimeoutUs;
+const isBound = (member: VariantMember): boolean => member.clockUs - member.leaderHeardUs < member.electionTimeoutUs;
 
 /** Whether a majority has recently promised not to elect another leader. */
-function hasPromises({ name, isJoint, clockUs, electionTimeoutUs, followers, voters }) {
-  const bound = followers.filter(({ ackedUs }) => ackedUs > clockUs - 0.9 * electionTimeoutUs);
+function hasPromises({ name, isJoint, clockUs, electionTimeoutUs, followers, voters }: VariantMember): boolean {
+  const bound = followers.filter(({ ackedUs }) => ackedUs !== undefined && ackedUs > clockUs - 0.9 * electionTimeoutUs);
   return !isJoint && 2 * (bound.length + Number(voters.includes(name))) > voters.length;
 }
 
 /** Lease reads, as in examples/variants/lease-reads.js. */
-function lease({ resumes = false, isEarly = false }) {
+function lease({ resumes = false, isEarly = false }): Variant {
   return variant('lease', {
     remember: () => ({ term: 0, handedOverUs: 0 }),
     decisions: {
@@ -83,5 +92,5 @@ function lease({ resumes = false, isEarly = false }) {
   });
 }
 
-export const leaseResumes = (hasBug) => lease({ resumes: hasBug });
-export const leaseBeforeFirstCommit = (hasBug) => lease({ isEarly: hasBug });
+export const leaseResumes = (hasBug: boolean): Variant => lease({ resumes: hasBug });
+export const leaseBeforeFirstCommit = (hasBug: boolean): Variant => lease({ isEarly: hasBug });
