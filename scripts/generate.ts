@@ -25,12 +25,12 @@ writeFileSync(
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'compiled'];
 const tests = spawnSync(process.execPath, [...vitest, ...SNAPSHOT_TESTS, '--update'], { stdio: 'inherit' });
 
-const quickTranscripts = Object.keys(TRANSCRIPTS).filter((name) => !TRANSCRIPTS[name].isSlow);
+const quickTranscripts = Object.keys(TRANSCRIPTS).filter((name) => !TRANSCRIPTS[name]!.isSlow);
 recordTranscripts('results/transcripts', quickTranscripts);
 refreshNotebooks();
 
 // The docs come last, since they quote the transcripts.
-await writePages();
+writePages();
 
 const stale = staleResults();
 console.log(

@@ -27,8 +27,10 @@ const INCIDENTS = readdirSync(join(ROOT, 'scenarios/incidents'))
   .map((file) => file.slice(0, -'.yaml'.length))
   .sort();
 
-/** How to generate each folder of results/: etcdsim's arguments (without --out), arguments for each subfolder, or a function. */
-export const PARTS = {
+/** How to generate a folder of results/: etcdsim's arguments (without --out), arguments for each subfolder, or a function. */
+type Part = string[] | Readonly<Record<string, string[]>> | ((folder: string) => void);
+
+const PARTS: Readonly<Record<string, Part>> = {
   reproduce: ['reproduce'],
   'leader-crash': ['sweep', 'leader-crash'],
   balancers: [
@@ -113,7 +115,7 @@ const NOT_KEPT = [
   /^(?!rules|symptoms).*\/sweep\.json$/,
 ];
 
-const isKept = (path) => !NOT_KEPT.some((pattern) => pattern.test(path.replaceAll('\\', '/')));
+const isKept = (path: string): boolean => !NOT_KEPT.some((pattern) => pattern.test(path.replaceAll('\\', '/')));
 
 /** Files that need the raw reference data (ETCDSIM_REFERENCE): without it they stay as they are and are not checked. */
 const NEEDS_REFERENCE = /^raft-paper\./;
@@ -122,13 +124,12 @@ const hasReference = process.env.ETCDSIM_REFERENCE !== undefined;
 /** Files that differ from machine to machine. */
 const LEFT_OUT = new Set(['machine.json']);
 
-function simulateWholeClusterTrials(folder) {
-  const options = { cwd: ROOT, stdio: 'inherit' };
-  execFileSync(process.execPath, ['scripts/real-cluster/simulate-trials.ts', folder], options);
+function simulateWholeClusterTrials(folder: string): void {
+  execFileSync(process.execPath, ['scripts/real-cluster/simulate-trials.ts', folder], { cwd: ROOT, stdio: 'inherit' });
 }
 
-function make(name, folder) {
-  const part = PARTS[name];
+function make(name: string, folder: string): void {
+  const part = PARTS[name]!;
   if (typeof part === 'function') part(folder);
   else if (Array.isArray(part)) call([...part, '--out', folder]);
   else for (const [sub, args] of Object.entries(part)) call([...args, '--out', join(folder, sub)]);
@@ -139,14 +140,14 @@ function make(name, folder) {
 }
 
 /** Replaces the contents of a folder of results/ with the newly generated files. */
-function replace(committed, made) {
+function replace(committed: string, made: string): void {
   for (const path of existsSync(committed) ? filesBelow(committed) : []) {
     if (hasReference || !NEEDS_REFERENCE.test(basename(path))) rmSync(path);
   }
   cpSync(made, committed, { recursive: true });
 }
 
-function call(args) {
+function call(args: readonly string[]): void {
   console.log(`etcdsim ${args.join(' ')}`);
   const { status } = spawnSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], {
     stdio: ['ignore', 'ignore', 'inherit'],
@@ -155,8 +156,8 @@ function call(args) {
   if (status !== 0 && status !== 1) throw new Error(`etcdsim ended with ${status}`);
 }
 
-function filesBelow(folder) {
-  const found = [];
+function filesBelow(folder: string): string[] {
+  const found: string[] = [];
   for (const entry of readdirSync(folder)) {
     const path = join(folder, entry);
     if (statSync(path).isDirectory()) found.push(...filesBelow(path));
@@ -166,10 +167,10 @@ function filesBelow(folder) {
 }
 
 /** The differences between two folders, one line per file. */
-export function differences(expected, actual) {
-  const names = (folder) => filesBelow(folder).map((path) => relative(folder, path));
+function differences(expected: string, actual: string): string[] {
+  const names = (folder: string): string[] => filesBelow(folder).map((path) => relative(folder, path));
   const [wanted, there] = [names(expected), names(actual)];
-  const lines = [];
+  const lines: string[] = [];
   for (const name of wanted) {
     if (there.includes(name)) continue;
     if (hasReference || !NEEDS_REFERENCE.test(name)) lines.push(`${name}: not made`);
@@ -182,7 +183,7 @@ export function differences(expected, actual) {
   return lines;
 }
 
-async function main(args) {
+function main(args: readonly string[]): void {
   const check = args.includes('--check');
   const names = args.filter((arg) => arg !== '--check');
   const unknown = names.filter((name) => PARTS[name] === undefined);
@@ -206,12 +207,12 @@ async function main(args) {
     rmSync(folder, { recursive: true });
   }
   if (check) {
-    const pages = await outdatedPages();
+    const pages = outdatedPages();
     for (const { page } of pages) console.log(`${page}: its tables are out of date; npm run docs writes them again`);
     differ += pages.length;
   } else {
     refresh();
-    await writePages();
+    writePages();
   }
   if (check) console.log(differ === 0 ? 'all results are up to date' : `${differ} files differ`);
   process.exit(differ === 0 ? 0 : 1);
@@ -219,5 +220,5 @@ async function main(args) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   process.chdir(ROOT);
-  await main(process.argv.slice(2));
+  main(process.argv.slice(2));
 }

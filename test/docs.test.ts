@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest';
-// @ts-expect-error: a plain script
 import { simplificationsIn } from '../scripts/docs/simplifications.ts';
-// @ts-expect-error: a plain script
 import { BLOCKS, blocksIn, outdatedPages, refreshed } from '../scripts/docs.ts';
 
 const page = (content: string, name = 'answer') =>
@@ -9,22 +7,21 @@ const page = (content: string, name = 'answer') =>
 
 it('every generated block in README.md and docs/ is up to date (npm run docs writes them)', {
   tags: 'long',
-}, async () => {
-  const outdated: readonly { readonly page: string }[] = await outdatedPages();
-  expect(outdated.map((each) => each.page)).toEqual([]);
+}, () => {
+  expect(outdatedPages().map((each) => each.page)).toEqual([]);
 });
 
-it('refreshing a page updates its generated blocks and preserves the surrounding text', async () => {
-  const blocks = { answer: async () => '42' };
+it('refreshing a page updates its generated blocks and preserves the surrounding text', () => {
+  const blocks = { answer: () => '42' };
   const wanted = page('\n42\n\n');
-  expect(await refreshed(page(''), blocks)).toBe(wanted);
-  expect(await refreshed(page('\nold | $& |\n\n'), blocks)).toBe(wanted);
-  expect(await refreshed(wanted, blocks)).toBe(wanted);
+  expect(refreshed(page(''), blocks)).toBe(wanted);
+  expect(refreshed(page('\nold | $& |\n\n'), blocks)).toBe(wanted);
+  expect(refreshed(wanted, blocks)).toBe(wanted);
   expect(blocksIn(wanted + wanted)).toEqual(['answer', 'answer']);
 });
 
-it('refreshing a page fails on an unknown block name', async () => {
-  await expect(refreshed(page('', 'anser'), BLOCKS)).rejects.toThrow('no block "anser"; there are start-up-conclusion');
+it('refreshing a page fails on an unknown block name', () => {
+  expect(() => refreshed(page('', 'anser'), BLOCKS)).toThrow('no block "anser"; there are start-up-conclusion');
 });
 
 it('simplificationsIn extracts the comment paragraphs that start with "Model:"', () => {

@@ -2,44 +2,41 @@
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { AGREEMENT_HEAD, agreementCells, ROLES, valueText } from '../../src/report/accuracy.ts';
+import type { SuiteResult } from '../../src/run/result.ts';
+import { suites } from '../../src/tools/reproduce/index.ts';
+import { conclusion, methodText, startUpCells } from '../../src/tools/reproduce/start-up.ts';
+import { reports } from '../../src/tools/reproduce/suites/published.ts';
+import { accuracyFigure } from '../accuracy/figure.ts';
+import * as predictions from '../accuracy/predictions.ts';
+import { accuracyIn } from '../accuracy/tables.ts';
 import { markdownTable, readJson } from './results.ts';
 
 const FOLDER = fileURLToPath(new URL('../../results/reproduce/', import.meta.url));
 
-/** Imports a TypeScript file of scripts/accuracy/, which uses the source code. */
-async function load(name) {
-  const { runnerImport } = await import('vite');
-  return (await runnerImport(fileURLToPath(new URL(`../accuracy/${name}.ts`, import.meta.url)))).module;
-}
-
-const accuracy = async () => (await load('tables')).accuracyIn(FOLDER);
-const texts = () => import('../../src/report/accuracy.ts');
-const startUps = () => import('../../src/tools/reproduce/start-up.ts');
-
-export async function accuracyChart() {
-  const { accuracyFigure } = await load('figure');
-  return accuracyFigure((await accuracy()).rows);
+export function accuracyChart(): string {
+  return accuracyFigure(accuracyIn(FOLDER).rows);
 }
 
 /** The thesis's table 6.1 beside the simulation. */
-export async function thesisTable() {
-  const [{ startUp }, { startUpCells }] = await Promise.all([accuracy(), startUps()]);
+export function thesisTable(): string {
+  const { startUp } = accuracyIn(FOLDER);
   const compared = ['round robin', 'pick leader', 'speed-up'].flatMap((name) => [`${name}: thesis`, 'simulated']);
-  const rows = startUp[0].times.map((each) => [`${each.delayMs} ms`, ...startUpCells(each)]);
+  const rows = startUp[0]!.times.map((each) => [`${each.delayMs} ms`, ...startUpCells(each)]);
   return markdownTable(['one-way delay', ...compared], rows);
 }
 
 /** Summarises which balancer starts a control plane faster, what was fitted, and who took the measurements. */
-export async function startUpConclusion() {
-  const [{ startUp }, { conclusion, methodText }] = await Promise.all([accuracy(), startUps()]);
-  const [thesis, own] = startUp;
+export function startUpConclusion(): string {
+  const { startUp } = accuracyIn(FOLDER);
+  const [thesis, own] = [startUp[0]!, startUp[1]!];
   const paragraphs = [`**${conclusion([thesis])}** ${methodText(thesis)}`, `${methodText(own)} ${conclusion([own])}`];
   return paragraphs.join('\n\n');
 }
 
 /** The README's summary of the table of predictions. */
-export async function predictionScore() {
-  const { rows } = (await load('predictions')).questionTable();
+export function predictionScore(): string {
+  const { rows } = predictions.questionTable();
   const scores = rows
     .slice(0, 4)
     .map(
@@ -50,8 +47,8 @@ export async function predictionScore() {
 }
 
 /** The start-up times of a control plane, measured and simulated. */
-export async function startUpTable() {
-  const [{ startUp }, { startUpCells }] = await Promise.all([accuracy(), startUps()]);
+export function startUpTable(): string {
+  const { startUp } = accuracyIn(FOLDER);
   const compared = ['round robin', 'pick leader', 'times as fast'].flatMap((name) => [
     `${name}, measured`,
     'simulated',
@@ -70,36 +67,38 @@ export async function startUpTable() {
 }
 
 /** The trials that were predicted before they were measured. */
-export async function questionTable() {
-  const predictions = await load('predictions');
+export function questionTable(): string {
   const { head, rows } = predictions.questionTable();
   return `${markdownTable(head, rows)}\n\n${predictions.QUESTION_LEGEND}`;
 }
 
+/** Of some trials, how many `verify` has rejected. */
+interface Rejections {
+  readonly trials: number;
+  readonly verify: number;
+}
+
 /** How often `verify` rejects deliberately wrong simulations, and how often it rejects the correct simulation. */
-export function wrongSimulationTable() {
+export function wrongSimulationTable(): string {
   const file = new URL('../../measurements/verify/wrong-simulations.json', import.meta.url);
+  const rows: ({ simulation: string } & Record<string, Rejections>)[] = JSON.parse(readFileSync(file, 'utf8'));
   const kinds = { standIns: 'simulated stand-ins', elections: 'real, repeated elections', others: 'other real trials' };
-  const cell = (counts) => (counts === undefined ? '-' : `${counts.verify} of ${counts.trials}`);
+  const cell = (counts?: Rejections): string => (counts === undefined ? '-' : `${counts.verify} of ${counts.trials}`);
   return markdownTable(
     ['simulation', ...Object.values(kinds)],
-    JSON.parse(readFileSync(file, 'utf8')).map((row) => [
-      row.simulation,
-      ...Object.keys(kinds).map((kind) => cell(row[kind])),
-    ]),
+    rows.map((row) => [row.simulation, ...Object.keys(kinds).map((kind) => cell(row[kind]))]),
   );
 }
 
-export async function roleList() {
-  const { ROLES } = await texts();
+export function roleList(): string {
   return Object.entries(ROLES)
     .map(([role, meaning]) => `- **${role}.** ${meaning}`)
     .join('\n');
 }
 
 /** One line per suite and role, validation first. */
-export async function suiteTable() {
-  const [{ bySuite }, { AGREEMENT_HEAD, agreementCells }] = await Promise.all([accuracy(), texts()]);
+export function suiteTable(): string {
+  const { bySuite } = accuracyIn(FOLDER);
   return markdownTable(
     ['suite', ...AGREEMENT_HEAD],
     bySuite.map(({ suite, agreement }) => [`\`${suite.name}\``, ...agreementCells(agreement)]),
@@ -107,17 +106,14 @@ export async function suiteTable() {
 }
 
 /** The sources of the published measurements. */
-export async function suiteReferences() {
-  const { suites } = await import('../../src/tools/reproduce/index.ts');
+export function suiteReferences(): string {
   const published = suites.filter(({ reference }) => reference !== undefined);
   return published.map(({ name, reference }) => `- \`${name}\`: ${reference}`).join('\n');
 }
 
 /** Compares published reports about real clusters with the simulation. */
-export async function publishedTable() {
-  const { reports } = await import('../../src/tools/reproduce/suites/published.ts');
-  const { valueText } = await texts();
-  const { rows } = readJson('reproduce/published.json');
+export function publishedTable(): string {
+  const { rows } = readJson<Pick<SuiteResult, 'rows'>>('reproduce/published.json');
   return markdownTable(
     ['report', 'row', 'reported', 'simulated', 'what is known of the cluster'],
     reports.flatMap(({ name, source, machines }) =>

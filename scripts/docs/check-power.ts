@@ -2,19 +2,27 @@
 
 import { readFileSync } from 'node:fs';
 import { mutants } from '../../src/checking/mutants/index.ts';
+import { journalRows } from '../mutation/journal.ts';
 import { KNOWN_LOSSES } from '../mutation/known-losses.ts';
-import { markdownTable, versionOf } from './results.ts';
+import type { PublishedBugSearch } from '../mutation/published-bugs.ts';
+import type { MutantSearch } from '../mutation/seeded-bugs.ts';
+import { markdownTable, readJson, versionOf } from './results.ts';
 
-const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const LABELS = new URL('../mutation/labels.json', import.meta.url);
 
-export function checkPowerTable() {
-  const seeded = JSON.parse(read('results/seeded-bugs/mutants.json'));
-  const labels = JSON.parse(read('scripts/mutation/labels.json'));
-  const mutations = read('results/check-power/mutations.jsonl').trim().split('\n').map(JSON.parse);
+/** The versions in results/check-power/manifest.json. */
+interface MutationManifest {
+  readonly version: string;
+  readonly repeated?: { readonly version: string; readonly gone: number };
+}
+
+export function checkPowerTable(): string {
+  const seeded = readJson<MutantSearch[]>('seeded-bugs/mutants.json');
+  const labels: Readonly<Record<string, string>> = JSON.parse(readFileSync(LABELS, 'utf8'));
   const outcomes = [
     ...seeded.map(({ seed, run }) => [`built-in mutants, seed ${seed}`, run === undefined ? 'missed' : 'found']),
     // A change that today's search no longer finds is a survivor too. A survivor without a label counts as missed.
-    ...mutations.map(({ id, half, result }) => [
+    ...journalRows().map(({ id, half, result }) => [
       `mechanical, ${half} half`,
       result === 'survived' || id in KNOWN_LOSSES ? (labels[id]?.split(':')[0] ?? 'missed') : result,
     ]),
@@ -30,13 +38,13 @@ export function checkPowerTable() {
   const equivalents = mutants.filter(({ equivalent }) => equivalent).length;
   const table = `${markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows)}
 
-${measuredWith(versionOf('seeded-bugs'), JSON.parse(read('results/check-power/manifest.json')))}
+${measuredWith(versionOf('seeded-bugs'), readJson('check-power/manifest.json'))}
 \`etcdsim list mutants\` also has ${equivalents} equivalent changes, which must never be reported.`;
   return missed.size === 0 ? table : `${table}\n\nMissed with some seed: ${[...missed].join(', ')}.`;
 }
 
 /** Says which versions the table stands for. `repeated` is a later check of only the found changes. */
-export function measuredWith(mutantsVersion, { version, repeated }) {
+export function measuredWith(mutantsVersion: string, { version, repeated }: MutationManifest): string {
   if (mutantsVersion === version && repeated === undefined) return `All rows were measured with etcdsim ${version}.`;
   const again = repeated === undefined ? '' : `, and the found ones again with ${repeated.version}`;
   const gone = repeated?.gone ? `, except ${repeated.gone} whose source lines have changed` : '';
@@ -44,12 +52,10 @@ export function measuredWith(mutantsVersion, { version, repeated }) {
 }
 
 /** How many of its searches found each imitation of a published bug, from results/published-bugs/. */
-export function publishedBugsTable() {
-  const searches = Object.values(
-    Object.groupBy(JSON.parse(read('results/published-bugs/searches.json')), ({ bug }) => bug),
-  );
-  const rows = searches.map((own) => {
-    const [{ imitates, isHeldOut }] = own;
+export function publishedBugsTable(): string {
+  const searches = Map.groupBy(readJson<PublishedBugSearch[]>('published-bugs/searches.json'), ({ bug }) => bug);
+  const rows = [...searches.values()].map((own) => {
+    const { imitates, isHeldOut } = own[0]!;
     return [
       imitates,
       isHeldOut ? 'yes' : 'no',

@@ -1,3 +1,4 @@
+import { figureSvg } from '../../src/report/figures/figure.ts';
 import { RULES } from './published-rules.ts';
 import { inMs, outcomesOf } from './rule-outcomes.ts';
 
@@ -5,8 +6,7 @@ import { inMs, outcomesOf } from './rule-outcomes.ts';
 const LONGEST_MS = 200;
 
 /** Plots API call latency by RTT between members, with a ring at each vendor's limit. */
-export async function distanceFigure() {
-  const { figureSvg } = await import('../../src/report/figures/figure.ts');
+export function distanceFigure(): string {
   const points = outcomesOf('round-trip-time')
     .map(({ axes, figures }) => ({ x: 2 * inMs(axes['network.members.egress.delay']), ...figures }))
     .filter(({ x }) => x <= LONGEST_MS);

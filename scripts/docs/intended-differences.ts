@@ -1,9 +1,9 @@
 // The differences between the simulated server and etcd that the differential test accepts.
 
+import { INTENDED_DIFFERENCES } from '../differential/intended.ts';
 import { markdownTable } from './results.ts';
 
-export async function intendedDifferencesTable() {
-  const { INTENDED_DIFFERENCES } = await import('../differential/intended.ts');
+export function intendedDifferencesTable(): string {
   return markdownTable(
     ['difference', 'reason'],
     INTENDED_DIFFERENCES.map(({ what, reason, skips }) => [skips ? `${what} Such a step is skipped.` : what, reason]),

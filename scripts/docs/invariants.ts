@@ -1,17 +1,19 @@
 // The invariants that `etcdsim check` evaluates at every event, and the precautions that it takes.
 
+import { invariants } from '../../src/checking/invariants/index.ts';
+import { PRECAUTIONS } from '../../src/search/core/precautions.ts';
+import { SETTINGS_OF_BOTH_LEVELS } from '../../src/search/core/random-cluster.ts';
+import { CORE_SETTINGS, MEMBER_SETTINGS } from '../../src/tools/check/setting-names.ts';
 import { markdownTable } from './results.ts';
 
-export async function invariantsTable() {
-  const { invariants } = await import('../../src/checking/invariants/index.ts');
+export function invariantsTable(): string {
   return markdownTable(
     ['property', 'meaning'],
     invariants.map(({ property, meaning }) => [property, meaning]),
   );
 }
 
-export async function precautionsTable() {
-  const { PRECAUTIONS } = await import('../../src/search/core/precautions.ts');
+export function precautionsTable(): string {
   return markdownTable(
     ['name', 'the driver', 'without it'],
     Object.entries(PRECAUTIONS).map(([name, { measure, fault }]) => [`\`${name}\``, measure, fault]),
@@ -19,11 +21,8 @@ export async function precautionsTable() {
 }
 
 /** The settings that a property test can fix, and the levels of the search that have them. */
-export async function checkSettingsTable() {
-  const built = (path) => import(`../../src/${path}`);
-  const { CORE_SETTINGS, MEMBER_SETTINGS } = await built('tools/check/setting-names.ts');
-  const { SETTINGS_OF_BOTH_LEVELS } = await built('search/core/random-cluster.ts');
-  const levelsOf = (name) => {
+export function checkSettingsTable(): string {
+  const levelsOf = (name: string): string => {
     if (SETTINGS_OF_BOTH_LEVELS.includes(name)) return 'both';
     return [name in MEMBER_SETTINGS && 'members', name in CORE_SETTINGS && 'core'].filter(Boolean).join(', ');
   };

@@ -1,10 +1,10 @@
 // The reference table of a run's metrics, generated from their declarations.
 
+import { RUN_METRICS } from '../../src/run/measuring/metrics.ts';
 import { markdownTable } from './results.ts';
 
 /** One line per metric. */
-export async function metricsTable() {
-  const { RUN_METRICS } = await import('../../src/run/measuring/metrics.ts');
+export function metricsTable(): string {
   return markdownTable(
     ['metric', 'unit', 'better', 'what it is'],
     RUN_METRICS.map(({ name, unit, better, isSpeed, help, sampled }) => [

@@ -7,7 +7,7 @@ import { markdownTable } from './results.ts';
 const FILE = fileURLToPath(new URL('../../src/model/observations.ts', import.meta.url));
 
 /** When each kind of event happens. */
-const MEANINGS = {
+const MEANINGS: Readonly<Record<string, string>> = {
   started: "The member's process started. `term`, `commitIndex` and `appliedIndex` are the values on its disk.",
   crashed: "The member's process died.",
   campaigned: 'The member requested votes or, with `preVote`, pre-votes.',
@@ -102,33 +102,34 @@ const MEANINGS = {
 };
 
 /** One table per topic, with a line per kind of event: when it happens, and its fields. */
-export function observationsTable() {
+export function observationsTable(): string {
   const options = { strict: true, module: ts.ModuleKind.NodeNext, types: [], lib: ['lib.es5.d.ts'] };
   const program = ts.createProgram([FILE], options);
   const checker = program.getTypeChecker();
-  const topics = program
-    .getSourceFile(FILE)
-    .statements.find((statement) => ts.isInterfaceDeclaration(statement) && statement.name.text === 'Topics');
+  const interfaces = program.getSourceFile(FILE)!.statements.filter(ts.isInterfaceDeclaration);
+  const topics = interfaces.find(({ name }) => name.text === 'Topics')!;
   const unseen = new Set(Object.keys(MEANINGS));
-  const sections = topics.members.map((topic) => {
-    const type = checker.getTypeAtLocation(topic.type);
+  const sections = topics.members.filter(ts.isPropertySignature).map((topic) => {
+    const type = checker.getTypeAtLocation(topic.type!);
     const events = type.isUnion() ? type.types : [type];
-    const fieldsOf = (event) => event.getProperties().flatMap(({ name }) => (name === 'kind' ? [] : [name]));
-    const shared = fieldsOf(events[0]).filter((name) => events.every((event) => event.getProperty(name)));
+    const fieldsOf = (event: ts.Type): string[] =>
+      event.getProperties().flatMap(({ name }) => (name === 'kind' ? [] : [name]));
+    const shared = fieldsOf(events[0]!).filter((name) => events.every((event) => event.getProperty(name)));
     const rows = events.map((event) => {
-      const kind = checker.getTypeOfSymbol(event.getProperty('kind')).value;
+      const kindType = checker.getTypeOfSymbol(event.getProperty('kind')!);
+      const kind = kindType.isStringLiteral() ? kindType.value : checker.typeToString(kindType);
       if (!unseen.delete(kind))
         throw new Error(`scripts/docs/observations.ts lacks the meaning of the event "${kind}"`);
       const own = fieldsOf(event).filter((field) => !shared.includes(field));
-      return [code([kind]), MEANINGS[kind], code(own)];
+      return [code([kind]), MEANINGS[kind]!, code(own)];
     });
-    const summary = ts.getJSDocCommentsAndTags(topic)[0].comment;
+    const summary = ts.getJSDocCommentsAndTags(topic)[0]!.comment;
     const table = markdownTable(['kind', 'when', 'other fields'], rows);
-    return `## \`${topic.name.text}\`\n\n${summary} Common fields: ${code(shared)}.\n\n${table}`;
+    return `## \`${topic.name.getText()}\`\n\n${summary} Common fields: ${code(shared)}.\n\n${table}`;
   });
   if (unseen.size > 0)
     throw new Error(`scripts/docs/observations.ts explains events that do not exist: ${[...unseen]}`);
   return sections.join('\n\n');
 }
 
-const code = (names) => names.map((name) => `\`${name}\``).join(', ');
+const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');

@@ -1,11 +1,27 @@
 // The options of a scenario, and of balancers, faults and workloads, from their declarations.
 
+import {
+  describeOptions,
+  type NamedOptions,
+  type OptionDeclarations,
+  type OptionType,
+} from '../../src/engine/index.ts';
+import { SHIPPED_CHOICES } from '../../src/scenario/index.ts';
+import { NETWORK } from '../../src/scenario/network.ts';
+import { SCENARIO } from '../../src/scenario/schema.ts';
+import { AXIS_AS_MAP, SWEEP } from '../../src/scenario/sweep/declaration.ts';
 import { markdownTable } from './results.ts';
 
-const load = (path) => import(`../../src/${path}`);
+type OptionRow = [option: string, meaning: string, value: string, otherwise: string];
+
+/** A map that a value may be or contain, and where: `[]` in a list, `.NAME` below user-defined names. */
+interface InnerMap {
+  readonly of: OptionDeclarations;
+  readonly at: string;
+}
 
 /** Short names for the types that docs/reference/options.md explains once. */
-const SHORT_TYPES = [
+const SHORT_TYPES: readonly (readonly [long: string, short: string])[] = [
   ['ratio 0..1 or percentage', 'ratio'],
   ['true or false', 'boolean'],
   ['whole number', 'integer'],
@@ -18,17 +34,17 @@ const SHORT_TYPES = [
   [' at most ', ' ≤'],
 ];
 
-const shortType = (type) => SHORT_TYPES.reduce((text, [long, short]) => text.replaceAll(long, short), type);
+const shortType = (type: string): string =>
+  SHORT_TYPES.reduce((text, [long, short]) => text.replaceAll(long, short), type);
 
 /** An option that several owners declare identically is described only under the first of them. */
-async function optionsTable(owners) {
-  const { describeOptions } = await load('engine/index.ts');
-  const firstOwners = new Map();
+function optionsTable(owners: readonly NamedOptions[]): string {
+  const firstOwners = new Map<string, string>();
   const rows = owners.flatMap(({ name, options = {} }) => {
-    const own = [];
-    const repeated = new Map();
+    const own: OptionRow[] = [];
+    const repeated = new Map<string, string[]>();
     for (const option of describeOptions(options)) {
-      const row = [
+      const row: OptionRow = [
         `\`${option.name}\``,
         option.help,
         shortType(option.type),
@@ -45,10 +61,10 @@ async function optionsTable(owners) {
   return markdownTable(['name', 'option', 'meaning', 'value', 'default'], rows);
 }
 
-/** What each built-in does, as `etcdsim list` says it. `kind` is `balancers`, `faults` or `workloads`. */
-export function summariesTable(kind) {
-  return async () => {
-    const choices = (await load('scenario/index.ts')).SHIPPED_CHOICES[kind];
+/** What each built-in does, as `etcdsim list` says it. */
+export function summariesTable(kind: 'balancers' | 'faults' | 'workloads'): () => string {
+  return () => {
+    const choices = SHIPPED_CHOICES[kind];
     return markdownTable(
       ['name', 'what it does'],
       choices.map(({ name, summary }) => [`\`${name}\``, summary]),
@@ -56,78 +72,77 @@ export function summariesTable(kind) {
   };
 }
 
-export async function balancerOptionsTable() {
-  return optionsTable((await load('scenario/index.ts')).SHIPPED_CHOICES.balancers);
+export function balancerOptionsTable(): string {
+  return optionsTable(SHIPPED_CHOICES.balancers);
 }
 
-export async function faultOptionsTable() {
-  return optionsTable((await load('scenario/index.ts')).SHIPPED_CHOICES.faults);
+export function faultOptionsTable(): string {
+  return optionsTable(SHIPPED_CHOICES.faults);
 }
 
-export async function workloadOptionsTable() {
-  return optionsTable((await load('scenario/index.ts')).SHIPPED_CHOICES.workloads);
+export function workloadOptionsTable(): string {
+  return optionsTable(SHIPPED_CHOICES.workloads);
 }
 
 /** Every key of a scenario's section, such as `cluster`, including nested keys such as `cluster.cpu.cores`. */
-export function sectionOptionsTable(section) {
-  return async () => {
-    const { SCENARIO } = await load('scenario/schema.ts');
-    return keysTable(await keysBelow(SCENARIO.of[section], `${section}.`));
-  };
+export function sectionOptionsTable(section: 'cluster' | 'network' | 'client'): () => string {
+  return () => keysTable(keysBelow(SCENARIO.of[section].of, `${section}.`));
 }
 
 /** The top-level keys of a scenario that are not sections, and the keys of its short sections. */
-export async function topOptionsTable() {
-  const { SCENARIO } = await load('scenario/schema.ts');
+export function topOptionsTable(): string {
   const { cluster, network, client, sweep, workload, ...others } = SCENARIO.of;
-  return keysTable(await keysBelow({ type: 'map', of: others }, ''));
+  return keysTable(keysBelow(others, ''));
 }
 
 /** The kinds of distribution that a duration may have instead of one value. */
-export async function distributionsTable() {
-  const { NETWORK } = await load('scenario/network.ts');
-  const [distribution] = mapsIn(NETWORK['base-latency']).filter(isDistribution);
+export function distributionsTable(): string {
+  const distribution = mapsIn(NETWORK['base-latency']).find(isDistribution)!;
   const rows = [];
   for (const [name, option] of Object.entries(distribution.of)) {
     const [inner] = mapsIn(option);
-    const [[kind, help, type]] = await keysBelow({ of: { [name]: option } }, '');
-    const keys = inner === undefined ? [] : await keysBelow(inner, inner.at && `${inner.at}.`);
+    const [kind, help, type] = keysBelow({ [name]: option }, '')[0]!;
+    const keys = inner === undefined ? [] : keysBelow(inner.of, inner.at && `${inner.at}.`);
     rows.push([kind, help, keys.map(([key, meaning, value]) => `${key} (${value}): ${meaning}`).join('; ') || type]);
   }
   return markdownTable(['distribution', 'meaning', 'takes'], rows);
 }
 
 /** Keys that an earlier map declares identically share one row, which refers to that map. */
-function keysTable(rows) {
-  const firstParents = new Map();
-  const references = new Map();
-  const table = [];
+function keysTable(rows: readonly OptionRow[]): string {
+  const firstParents = new Map<string, string>();
+  const references = new Map<string, OptionRow>();
+  const table: OptionRow[] = [];
   for (const row of rows) {
     const [path, ...description] = row;
-    const [, parent = '', key] = /^`(?:(.*)\.)?(.*)`$/.exec(path);
+    const [, parent = '', key] = /^`(?:(.*)\.)?(.*)`$/.exec(path)!;
     const declaration = [key, ...description].join();
     const first = firstParents.get(declaration) ?? parent;
     firstParents.set(declaration, first);
     const pair = `${parent} ${first}`;
     if (first === parent) table.push(row);
-    else if (references.has(pair)) references.get(pair)[0] += `, \`.${key}\``;
+    else if (references.has(pair)) references.get(pair)![0] += `, \`.${key}\``;
     else {
       references.set(pair, [path, `as in \`${first}\``, '', '']);
-      table.push(references.get(pair));
+      table.push(references.get(pair)!);
     }
   }
   return markdownTable(['option', 'meaning', 'value', 'default'], table);
 }
 
 /** Rows for the keys of a map. Keys that several maps share are listed only under the first map. */
-async function keysBelow(map, prefix, known = new Map()) {
-  const { describeOptions } = await load('engine/index.ts');
-  const rows = [];
-  const isInList = ([, option]) => Number(mapsIn(option).some(({ at }) => at.startsWith('[')));
+function keysBelow(
+  keys: OptionDeclarations,
+  prefix: string,
+  known = new Map<OptionDeclarations, string>(),
+): OptionRow[] {
+  const rows: OptionRow[] = [];
+  const isInList = ([, option]: [string, OptionType]): number =>
+    Number(mapsIn(option).some(({ at }) => at.startsWith('[')));
   // List the settings for all members before the per-member overrides.
-  for (const [name, option] of Object.entries(map.of).sort((a, b) => isInList(a) - isInList(b))) {
+  for (const [name, option] of Object.entries(keys).sort((a, b) => isInList(a) - isInList(b))) {
     const path = `${prefix}${name}`;
-    const [{ help, type, default: otherwise }] = describeOptions({ [name]: option });
+    const { help, type, default: otherwise } = describeOptions({ [name]: option })[0]!;
     const maps = mapsIn(option);
     const inner = maps.filter((each) => !isDistribution(each));
     const isKnown = inner.length > 0 && inner.every(({ of }) => known.has(of));
@@ -136,22 +151,21 @@ async function keysBelow(map, prefix, known = new Map()) {
     rows.push([
       `\`${path}\``,
       help,
-      isKnown ? `the same keys as \`${known.get(inner[0].of)}\`` : shortType(value),
+      isKnown ? `the same keys as \`${known.get(inner[0]!.of)}\`` : shortType(value),
       fallback || 'none',
     ]);
     if (isKnown) continue;
     for (const each of inner) {
       known.set(each.of, path);
-      rows.push(...(await keysBelow(each, `${path}${each.at}.`, known)));
+      rows.push(...keysBelow(each.of, `${path}${each.at}.`, known));
     }
   }
   return rows;
 }
 
-const isDistribution = ({ of }) => 'lognormal' in of;
+const isDistribution = ({ of }: InnerMap): boolean => 'lognormal' in of;
 
-/** The maps that a value may be or contain, and where: `[]` in a list, `.NAME` below user-defined names. */
-function mapsIn(type, at = '') {
+function mapsIn(type: OptionType, at = ''): InnerMap[] {
   switch (type.type) {
     case 'map':
       return [{ of: type.of, at }];
@@ -168,10 +182,8 @@ function mapsIn(type, at = '') {
   }
 }
 
-export async function sweepOptionsTable() {
-  const { AXIS_AS_MAP, SWEEP } = await load('scenario/sweep/declaration.ts');
-  const { describeOptions } = await load('engine/index.ts');
-  const rows = (options, prefix) =>
+export function sweepOptionsTable(): string {
+  const rows = (options: OptionDeclarations, prefix: string): OptionRow[] =>
     describeOptions(options).map(({ name, help, type, default: otherwise }) => [
       `\`${prefix}${name}\``,
       help,
@@ -179,6 +191,6 @@ export async function sweepOptionsTable() {
       name === 'axes' ? 'map of paths, each with a list or a range' : shortType(type),
       otherwise.replace(/^default:? /, ''),
     ]);
-  const table = [...rows(SWEEP, 'sweep.'), ...rows(AXIS_AS_MAP.of.of, 'sweep.axes.PATH.')];
+  const table = [...rows(SWEEP, 'sweep.'), ...rows(mapsIn(AXIS_AS_MAP)[0]!.of, 'sweep.axes.PATH.')];
   return markdownTable(['option', 'meaning', 'value', 'default'], table);
 }

@@ -2,7 +2,50 @@
 //
 // To add a rule, add an entry to RULES. A new scenario goes into scenarios/rules/, and its metrics into RULE_SWEEPS.
 
-import { inMs } from './rule-outcomes.ts';
+import { type Figures, inMs, type RuleOutcome, type RuleScenario } from './rule-outcomes.ts';
+import type { Criterion } from './rule-verdict.ts';
+import type { ShownMetric } from './rules.ts';
+
+export type RuleSource = readonly [name: string, url: string];
+
+/** A quantity that rules are about: the unit, and how to find the value in an outcome. */
+interface RuleQuantity {
+  readonly unit: string;
+  /** Whether the value is a result of the runs, instead of a setting. */
+  readonly isMeasured?: boolean;
+  readonly of: (outcome: RuleOutcome) => number;
+}
+
+type OutcomeFilter = (outcome: RuleOutcome) => boolean;
+
+/** Returns the metrics of the outcome that is closest to a quantity. It uses the rule's first condition by default. */
+export type FiguresAt = (quantity: number, condition?: string) => Figures;
+
+export interface PublishedRule {
+  /** The rule in a few words. */
+  readonly says: string;
+  readonly source: RuleSource;
+  /** `scenario` and `quantity` say what was varied. */
+  readonly scenario: RuleScenario;
+  readonly quantity: RuleQuantity;
+  /** The limit is `most`, `least` or `between`. Or the rule allows the disks on which the scenario `passes` says PASS. */
+  readonly most?: number;
+  readonly least?: number;
+  readonly between?: readonly [low: number, high: number];
+  readonly passes?: RuleScenario;
+  /** The outcomes that the rule is about; default: all. */
+  readonly where?: OutcomeFilter;
+  /** Outcomes that are judged separately, by name; default: all together. */
+  readonly conditions?: Readonly<Record<string, OutcomeFilter>>;
+  /** The criteria that count here, for all conditions or by condition. */
+  readonly judgedBy: Criterion[] | Readonly<Record<string, Criterion[]>>;
+  /** The metric in the tables, for all conditions or by condition. */
+  readonly shows: ShownMetric | Readonly<Record<string, ShownMetric>>;
+  /** The suites of `etcdsim reproduce` that compare this part of the model with real clusters. */
+  readonly checkedWith: readonly string[];
+  /** What the results say about the rule. Each sentence comes with the condition under which it is true, which a test checks. */
+  readonly because: readonly (readonly [sentence: string, isTrue: (at: FiguresAt) => boolean])[];
+}
 
 const KUBERNETES = [
   'api_latency_p99',
@@ -11,8 +54,8 @@ const KUBERNETES = [
   'api_calls_failed',
   'leases_lost',
   'leader_changes',
-];
-const REQUESTS = ['put_latency_p99', 'put_latency_median', 'errors', 'leader_changes', 'longest_gap'];
+] as const;
+const REQUESTS = ['put_latency_p99', 'put_latency_median', 'errors', 'leader_changes', 'longest_gap'] as const;
 
 /** The scenarios in scenarios/rules/, each with the metrics that are kept in results/rules/. The first metric is plotted. */
 export const RULE_SWEEPS = {
@@ -25,74 +68,75 @@ export const RULE_SWEEPS = {
   'check-perf': ['check_passed', 'benchmark_average', 'benchmark_slowest', 'fsync_p99_m1'],
   members: [...REQUESTS.filter((name) => name !== 'longest_gap'), 'longest_gap'],
   'database-size': ['leases_lost', 'api_calls_failed', 'without_controller_manager', 'operation_time_defragment_m1'],
-};
+} as const;
 
-const TUNING = ['etcd, tuning', 'https://etcd.io/docs/v3.6/tuning/'];
-const FAQ = ['etcd, FAQ', 'https://etcd.io/docs/v3.6/faq/'];
-const LIMITS = ['etcd, system limits', 'https://etcd.io/docs/v3.6/dev-guide/limit/'];
-const CHECK_PERF = ['etcd, `check perf`', 'https://github.com/etcd-io/etcd/blob/main/etcdctl/ctlv3/command/check.go'];
-const KUBERNETES_DOCS = [
+const TUNING: RuleSource = ['etcd, tuning', 'https://etcd.io/docs/v3.6/tuning/'];
+const FAQ: RuleSource = ['etcd, FAQ', 'https://etcd.io/docs/v3.6/faq/'];
+const LIMITS: RuleSource = ['etcd, system limits', 'https://etcd.io/docs/v3.6/dev-guide/limit/'];
+const CHECK_PERF: RuleSource = [
+  'etcd, `check perf`',
+  'https://github.com/etcd-io/etcd/blob/main/etcdctl/ctlv3/command/check.go',
+];
+const KUBERNETES_DOCS: RuleSource = [
   'Kubernetes, operating etcd',
   'https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/',
 ];
-const ZONES = [
+const ZONES: RuleSource = [
   'kops, high availability',
   'https://github.com/kubernetes/kops/blob/master/docs/operations/high_availability.md',
 ];
-const COZYSTACK = ['Cozystack', 'https://cozystack.io/docs/v1/operations/stretched/etcd/'];
+const COZYSTACK: RuleSource = ['Cozystack', 'https://cozystack.io/docs/v1/operations/stretched/etcd/'];
 const RED_HAT = 'https://docs.redhat.com/en/documentation';
-const OPENSHIFT_JITTER = [
+const OPENSHIFT_JITTER: RuleSource = [
   'OpenShift, latency and jitter',
   'https://github.com/openshift/openshift-docs/blob/main/modules/etcd-network-latency-jitter.adoc',
 ];
-const OPENSHIFT_LATENCY = [
+const OPENSHIFT_LATENCY: RuleSource = [
   'OpenShift, cluster latency',
   `${RED_HAT}/openshift_container_platform/5.0/optimize-recommended_cluster_latency_etcd_2`,
 ];
-const OPENSHIFT_SITES = ['OpenShift, several sites', 'https://issues.redhat.com/browse/OCPSTRAT-1706'];
-const OPENSHIFT_DISK = ['OpenShift, disk latency', `${RED_HAT}/red_hat_openshift/4.21/optimize-etcd_disk_latency`];
+const OPENSHIFT_SITES: RuleSource = ['OpenShift, several sites', 'https://issues.redhat.com/browse/OCPSTRAT-1706'];
+const OPENSHIFT_DISK: RuleSource = [
+  'OpenShift, disk latency',
+  `${RED_HAT}/red_hat_openshift/4.21/optimize-etcd_disk_latency`,
+];
 
 const DELAY = 'network.members.egress.delay';
 
-/** Quantities that rules are about: the unit, and how to find the value in an outcome. */
-const ROUND_TRIP = { unit: 'ms', of: ({ axes }) => 2 * inMs(axes[DELAY]) };
-const JITTER = { unit: 'ms', of: ({ axes }) => 2 * inMs(axes['network.members.egress.jitter']) };
-const HEARTBEAT_PER_ROUND_TRIP = {
+const ROUND_TRIP: RuleQuantity = { unit: 'ms', of: ({ axes }) => 2 * inMs(axes[DELAY]) };
+const JITTER: RuleQuantity = { unit: 'ms', of: ({ axes }) => 2 * inMs(axes['network.members.egress.jitter']) };
+const HEARTBEAT_PER_ROUND_TRIP: RuleQuantity = {
   unit: '× RTT',
   of: ({ axes }) => inMs(axes['cluster.raft.heartbeat-interval']) / 50,
 };
-const TIMEOUT_PER_ROUND_TRIP = {
+const TIMEOUT_PER_ROUND_TRIP: RuleQuantity = {
   unit: '× RTT',
   of: ({ axes }) => inMs(axes['cluster.raft']['election-timeout']) / 100,
 };
-const ELECTION_TIMEOUT = { unit: 's', of: ({ axes }) => inMs(axes['cluster.raft']['election-timeout']) / 1000 };
-const FSYNC = { unit: 'ms', isMeasured: true, of: ({ figures }) => figures.fsync_p99_m1 };
-const COMMIT = { unit: 'ms', isMeasured: true, of: ({ figures }) => figures.commit_p99_m1 };
-const DATABASE = { unit: 'GiB', of: ({ axes }) => Number.parseFloat(axes['cluster.prefill'].size) };
-const MEMBERS = { unit: 'members', of: ({ axes }) => axes['cluster.members'] };
+const ELECTION_TIMEOUT: RuleQuantity = {
+  unit: 's',
+  of: ({ axes }) => inMs(axes['cluster.raft']['election-timeout']) / 1000,
+};
+const FSYNC: RuleQuantity = { unit: 'ms', isMeasured: true, of: ({ figures }) => figures.fsync_p99_m1 };
+const COMMIT: RuleQuantity = { unit: 'ms', isMeasured: true, of: ({ figures }) => figures.commit_p99_m1 };
+const DATABASE: RuleQuantity = { unit: 'GiB', of: ({ axes }) => Number.parseFloat(axes['cluster.prefill'].size) };
+const MEMBERS: RuleQuantity = { unit: 'members', of: ({ axes }) => axes['cluster.members'] };
 /** With three members in two zones, two of them are in one zone and are lost together. */
-const ZONES_OF_THREE = { unit: 'zones', of: ({ axes }) => 4 - axes.faults.length };
+const ZONES_OF_THREE: RuleQuantity = { unit: 'zones', of: ({ axes }) => 4 - axes.faults.length };
 
-const stalls = ({ axes }) => axes['cluster.disk']['slow-phases'] !== undefined;
-const DISKS = { 'steady disk': (outcome) => !stalls(outcome), 'disk that stalls': stalls };
+const stalls: OutcomeFilter = ({ axes: { 'cluster.disk': disk } }) => typeof disk === 'object' && 'slow-phases' in disk;
+const DISKS: Readonly<Record<string, OutcomeFilter>> = {
+  'steady disk': (outcome) => !stalls(outcome),
+  'disk that stalls': stalls,
+};
 const dead =
-  (count) =>
+  (count: number): OutcomeFilter =>
   ({ axes }) =>
     axes.faults.length === count;
 
-const API = ['api_latency_p99', 'api_calls_failed', 'leases_lost', 'leader_changes'];
+const API: Criterion[] = ['api_latency_p99', 'api_calls_failed', 'leases_lost', 'leader_changes'];
 
-/**
- * Each rule has
- * - `says`: the rule in a few words, and its `source`
- * - `scenario` and `quantity`: what was varied
- * - `most`, `least` or `between`: its limit
- * - `conditions`: outcomes that are judged separately, by name; default: all together
- * - `judgedBy`: the criteria that count here (rule-verdict.ts), and `shows`: the metric in the tables
- * - `checkedWith`: the suites of `etcdsim reproduce` that compare this part of the model with real clusters
- * - `because`: what the results say about the rule. Each sentence comes with the condition under which it is true, which a test checks.
- */
-export const RULES = [
+export const RULES: readonly PublishedRule[] = [
   {
     says: 'RTT between members below 33 ms',
     source: OPENSHIFT_JITTER,

@@ -1,5 +1,20 @@
 // Derives a verdict on a published rule from the outcomes of a sweep.
 
+import type { RuleOutcome } from './rule-outcomes.ts';
+
+export type ConditionVerdict = 'holds' | 'too careful' | 'too loose';
+export type RuleVerdict = ConditionVerdict | 'depends';
+
+/** What a rule and the criteria say about one outcome. */
+export interface Assessment {
+  /** The value of the quantity that the rule is about. */
+  readonly quantity: number;
+  /** Whether the rule allows this value. */
+  readonly isAllowed: boolean;
+  /** Whether the outcome meets all criteria. */
+  readonly isFine: boolean;
+}
+
 /** A rule is too careful if all criteria are met up to this many times its limit. */
 const TOO_CAREFUL = 1.9;
 
@@ -19,17 +34,23 @@ export const CRITERIA = {
   longest_gap: { most: 10_000, trouble: 'there are no writes for more than 10 s' },
 };
 
-/** The names of the criteria that an outcome fails. @param judgedBy names of criteria */
-export const missed = ({ figures }, judgedBy) => judgedBy.filter((name) => figures[name] > CRITERIA[name].most);
+export type Criterion = keyof typeof CRITERIA;
+
+/** The criteria that an outcome fails. */
+export const missed = ({ figures }: RuleOutcome, judgedBy: readonly Criterion[]): Criterion[] =>
+  judgedBy.filter((name) => figures[name] > CRITERIA[name].most);
 
 /**
  * Compares what a rule allows with what works.
  *
- * @param outcomes each with its `quantity`, `isAllowed` by the rule, and `isFine`; the allowed outcomes are contiguous
+ * @param outcomes the allowed outcomes are contiguous
  * @param isAtLeast whether the rule asks for more of the quantity, not for less
  * @returns the verdict, and the least conservative quantity up to which all criteria are met (undefined: none)
  */
-export function verdictOn(outcomes, { isAtLeast = false } = {}) {
+export function verdictOn(
+  outcomes: readonly Assessment[],
+  { isAtLeast = false } = {},
+): { verdict: ConditionVerdict; fineUpTo: number | undefined } {
   const carefulFirst = [...outcomes].sort((a, b) => (isAtLeast ? b.quantity - a.quantity : a.quantity - b.quantity));
   const allowed = carefulFirst.filter((each) => each.isAllowed);
   const bolder = carefulFirst.slice(carefulFirst.findLastIndex((each) => each.isAllowed) + 1);
@@ -44,11 +65,11 @@ export function verdictOn(outcomes, { isAtLeast = false } = {}) {
   const boldest = fineBeyond ?? limit;
   if (fineBeyond === undefined || limit === undefined) return { verdict: 'holds', fineUpTo: boldest?.quantity };
   const times = isAtLeast ? limit.quantity / fineBeyond.quantity : fineBeyond.quantity / limit.quantity;
-  return { verdict: times >= TOO_CAREFUL ? 'too careful' : 'holds', fineUpTo: boldest.quantity };
+  return { verdict: times >= TOO_CAREFUL ? 'too careful' : 'holds', fineUpTo: fineBeyond.quantity };
 }
 
 /** Combines the verdicts for several conditions. The result is `depends` unless they all agree. */
-export function togetherOf(verdicts) {
+export function togetherOf(verdicts: readonly { readonly verdict: RuleVerdict }[]): RuleVerdict {
   const distinct = [...new Set(verdicts.map(({ verdict }) => verdict))];
-  return distinct.length === 1 ? distinct[0] : 'depends';
+  return distinct.length === 1 ? distinct[0]! : 'depends';
 }

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { groups, mean, median as medianOf } from 'd3-array';
-import { markdownTable, readCsv, readJson, signedPercent } from './results.ts';
+import { type CsvRow, markdownTable, readCsv, readJson, signedPercent } from './results.ts';
 
 /** The share of the simulated median by which a measurement may differ from it. */
 const TOLERANCE = 0.2;
@@ -14,7 +14,7 @@ const TOLERANCE = 0.2;
 /** The scenarios whose trials had no part in shaping the model. Remove a scenario once its trial has led to a correction. */
 const HELD_OUT = ['churn-35', 'churn-10', 'rollout-25', 'jobs-40', 'follower-crash-30'];
 
-const LABELS = {
+const LABELS: Readonly<Record<string, string>> = {
   stored_start_p50: 'median start, s',
   stored_start_p99: 'p99 of start, s',
   pod_start_count: 'pods started',
@@ -33,16 +33,63 @@ const LABELS = {
 
 const COUNTS = ['pod_start_count', 'user_calls_failed', 'leases_lost', 'nodes_not_ready', 'pods_not_ready'];
 
-const readMeasurement = (path) => readFileSync(new URL(`../../measurements/${path}`, import.meta.url), 'utf8');
-const readRecords = (name) => readMeasurement(`whole-cluster/${name}.jsonl`).trim().split('\n').map(JSON.parse);
-const rounded = (value) => (Number.isInteger(value) ? value : Number(value.toPrecision(3))).toLocaleString('en');
+/** The results of ten runs. `min` is missing if no run finished, and `max` if some did not. Some predictions have no `median`. */
+interface SimulatedRange {
+  readonly min?: number;
+  readonly median?: number;
+  readonly max?: number;
+}
 
-/**
- * The rule of agreement that measurements/whole-cluster/README.md states.
- *
- * @param simulated `min` is missing if no run finished, and `max` if some did not. Some predictions have no `median`.
- */
-export function agrees({ metric, measured, simulated: { min, median, max = Number.POSITIVE_INFINITY } = {} }) {
+interface SimulatedValue {
+  readonly scenario: string;
+  readonly metric: string;
+  readonly simulated: SimulatedRange | undefined;
+}
+
+interface ComparedValue extends SimulatedValue {
+  /** One for each trial. */
+  readonly measurements: readonly number[];
+  /** Their mean. */
+  readonly measured: number;
+}
+
+/** A line of measurements/whole-cluster/predicted.jsonl. */
+interface Prediction {
+  readonly scenario: string;
+  readonly compared: readonly string[];
+  readonly predicted: Readonly<Record<string, SimulatedRange | undefined>>;
+}
+
+/** A line of measurements/whole-cluster/measured.jsonl. */
+interface Trial {
+  readonly scenario: string;
+  readonly metrics: Readonly<Record<string, number>>;
+}
+
+/** Records in place of those in measurements/whole-cluster/. */
+interface Records {
+  readonly predictions?: readonly Prediction[];
+  readonly trials?: readonly Trial[];
+}
+
+const readMeasurement = (path: string): string =>
+  readFileSync(new URL(`../../measurements/${path}`, import.meta.url), 'utf8');
+
+function readRecords<Line>(name: string): Line[] {
+  const lines = readMeasurement(`whole-cluster/${name}.jsonl`).trim().split('\n');
+  return lines.map((line) => JSON.parse(line));
+}
+
+const rounded = (value: number): string =>
+  (Number.isInteger(value) ? value : Number(value.toPrecision(3))).toLocaleString('en');
+
+/** The rule of agreement that measurements/whole-cluster/README.md states. */
+export function agrees({
+  metric,
+  measured,
+  simulated,
+}: Pick<ComparedValue, 'metric' | 'measured' | 'simulated'>): boolean {
+  const { min, median, max = Number.POSITIVE_INFINITY } = simulated ?? {};
   if (min === undefined) return false;
   if (min <= measured && measured <= max) return true;
 
@@ -55,33 +102,37 @@ export function agrees({ metric, measured, simulated: { min, median, max = Numbe
 }
 
 /** Adds the measurement to each simulated value: the mean over the scenario's trials. Values without a trial are left out. */
-function withMeasurements(values, trials) {
+function withMeasurements(values: readonly SimulatedValue[], trials: readonly Trial[]): ComparedValue[] {
   return values.flatMap(({ scenario, metric, simulated }) => {
-    const measurements = trials.filter((trial) => trial.scenario === scenario).map(({ metrics }) => metrics[metric]);
+    const measurements = trials.filter((trial) => trial.scenario === scenario).map(({ metrics }) => metrics[metric]!);
     if (measurements.length === 0) return [];
-    return [{ scenario, metric, simulated, measurements, measured: mean(measurements) }];
+    return [{ scenario, metric, simulated, measurements, measured: mean(measurements)! }];
   });
 }
 
 /** The predicted values of each scenario's `compared` metrics. */
-function predictedValues({ predictions = readRecords('predicted'), trials = readRecords('measured') } = {}) {
+function predictedValues({
+  predictions = readRecords('predicted'),
+  trials = readRecords('measured'),
+}: Records): ComparedValue[] {
   const values = predictions.flatMap(({ scenario, compared, predicted }) =>
     compared.map((metric) => ({ scenario, metric, simulated: predicted[metric] })),
   );
   return withMeasurements(values, trials);
 }
 
-function todaysValues() {
-  const rows = readJson('whole-cluster/simulated.json');
+function todaysValues(): ComparedValue[] {
+  const rows = readJson<({ scenario: string; metric: string } & SimulatedRange)[]>('whole-cluster/simulated.json');
   const values = rows.map(({ scenario, metric, ...simulated }) => ({ scenario, metric, simulated }));
   return withMeasurements(values, readRecords('measured'));
 }
 
-const byScenario = (values) => groups(values, ({ scenario }) => scenario);
-const measuredText = ({ measurements }) => measurements.map(rounded).join(' and ');
+const byScenario = (values: readonly ComparedValue[]): [scenario: string, values: ComparedValue[]][] =>
+  groups(values, ({ scenario }) => scenario);
+const measuredText = ({ measurements }: ComparedValue): string => measurements.map(rounded).join(' and ');
 
 /** `median (min–max)`, or only the range if it is a single value or has no median. */
-function simulatedText({ simulated: { min, median, max } = {} }) {
+function simulatedText({ simulated: { min, median, max } = {} }: SimulatedValue): string {
   if (min === undefined) return 'never ends';
   if (min === max) return rounded(min);
   const range = `${rounded(min)}–${max === undefined ? 'never' : rounded(max)}`;
@@ -89,7 +140,7 @@ function simulatedText({ simulated: { min, median, max } = {} }) {
 }
 
 /** Every trial beside today's model, with the held-out scenarios first. A value that does not agree is bold. */
-export function wholeClusterTable() {
+export function wholeClusterTable(): string {
   const scenarios = byScenario(todaysValues());
   const heldOut = scenarios.filter(([scenario]) => HELD_OUT.includes(scenario));
   const others = scenarios.filter(([scenario]) => !HELD_OUT.includes(scenario));
@@ -99,18 +150,14 @@ export function wholeClusterTable() {
     const heading = [`\`${scenario}\``, HELD_OUT.includes(scenario) ? 'validation' : 'calibration'];
     for (const value of values) {
       const simulated = agrees(value) ? simulatedText(value) : `**${simulatedText(value)}**`;
-      rows.push([...(value === values[0] ? heading : ['', '']), LABELS[value.metric], measuredText(value), simulated]);
+      rows.push([...(value === values[0] ? heading : ['', '']), LABELS[value.metric]!, measuredText(value), simulated]);
     }
   }
   return markdownTable(['scenario', 'role', 'metric', 'measured', 'simulated'], rows);
 }
 
-/**
- * How many of all stored predictions agree with their trials.
- *
- * @param records `predictions` and `trials`, in place of those in measurements/whole-cluster/
- */
-export function wholeClusterScore(records) {
+/** How many of all stored predictions agree with their trials. */
+export function wholeClusterScore(records: Records = {}): string {
   const values = predictedValues(records);
   const scenarios = byScenario(values);
   const withoutMiss = scenarios.filter(([, ofScenario]) => ofScenario.every(agrees));
@@ -121,11 +168,13 @@ export function wholeClusterScore(records) {
 }
 
 /** The median error of today's model over all trials, which shows in which direction it errs. */
-export function wholeClusterBias() {
+export function wholeClusterBias(): string {
   const values = todaysValues();
-  const errorOf = (name) => {
+  const errorOf = (name: string): string => {
     const ofMetric = values.filter(({ metric }) => metric === name);
-    return signedPercent(medianOf(ofMetric, ({ simulated, measured }) => simulated.median / measured) - 1, 0);
+    // A value without a median gives NaN, which `medianOf` leaves out.
+    const ratios = ofMetric.map(({ simulated, measured }) => (simulated?.median ?? Number.NaN) / measured);
+    return signedPercent(medianOf(ratios)! - 1, 0);
   };
   return (
     `Over all trials, the median error of today's model is ${errorOf('stored_start_p50')} for a median pod start, ` +
@@ -134,14 +183,15 @@ export function wholeClusterBias() {
 }
 
 /** The rollouts in which a script stood in for the scheduler and the kubelets. The sweep has the same RTTs, in the same order. */
-export function rolloutTable() {
-  const trials = parse(readMeasurement('kubernetes-1.34-running/rollouts.csv'), { columns: true });
-  const today = readCsv('rollouts/sweep.csv').filter(({ metric }) => metric === 'rollout');
+export function rolloutTable(): string {
+  type Rollout = CsvRow<'machine' | 'rtt_ms' | 'measured_s' | 'predicted_s'>;
+  const trials = parse<Rollout>(readMeasurement('kubernetes-1.34-running/rollouts.csv'), { columns: true });
+  const today = readCsv<'metric' | 'mean'>('rollouts/sweep.csv').filter(({ metric }) => metric === 'rollout');
   const rows = trials
     .filter(({ machine }) => machine === 'quiet')
     .map(({ rtt_ms, measured_s, predicted_s }, i) => [
       `${rtt_ms} ms`,
-      ...[measured_s, predicted_s, today[i].mean].map((seconds) => `${Number(seconds).toFixed(1)} s`),
+      ...[measured_s, predicted_s, today[i]!.mean].map((seconds) => `${Number(seconds).toFixed(1)} s`),
     ]);
   return markdownTable(['RTT from the API server to etcd', 'measured', 'predicted', "today's model"], rows);
 }

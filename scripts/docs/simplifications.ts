@@ -7,7 +7,7 @@ import { group } from 'd3-array';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The headings, each with the folders that it covers. A file goes under the first heading that matches. */
-const PARTS = [
+const PARTS: readonly (readonly [heading: string, folders: RegExp])[] = [
   ['Engine', /^engine\//],
   ['Network', /^model\/network\//],
   ['etcd', /^model\/(etcd|api|raft)\//],
@@ -17,8 +17,8 @@ const PARTS = [
   ['Tools', /^/],
 ];
 
-export function simplificationsList() {
-  const files = readdirSync(`${ROOT}src`, { recursive: true })
+export function simplificationsList(): string {
+  const files = readdirSync(`${ROOT}src`, { recursive: true, encoding: 'utf8' })
     .map((path) => path.replaceAll('\\', '/'))
     .filter((path) => path.endsWith('.ts'))
     .sort();
@@ -39,12 +39,12 @@ export function simplificationsList() {
 const COMMENT = /\/\*[\s\S]*?\*\/|(?:^[ \t]*\/\/.*\n)+/gm;
 
 /** The text of each `Model:` comment. It ends with its paragraph, or where a source is named. */
-export function simplificationsIn(code) {
+export function simplificationsIn(code: string): string[] {
   return [...code.matchAll(COMMENT)].flatMap(([comment]) => {
     const text = comment.replace(/\s*\*\/$/, '').replace(/^[ \t]*(?:\/\*\*?|\*|\/\/)[ \t]?/gm, '');
     return text.split(/\n\s*\n|\n(?=@|Source:|Model:)/).flatMap((paragraph) => {
       const marked = /\bModel: ([\s\S]*)/.exec(paragraph);
-      return marked === null ? [] : [marked[1].replace(/\s+/g, ' ').trim()];
+      return marked === null ? [] : [marked[1]!.replace(/\s+/g, ' ').trim()];
     });
   });
 }

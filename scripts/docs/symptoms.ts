@@ -1,6 +1,7 @@
 // How each incident in scenarios/incidents/ affects clients and metrics, from results/symptoms/.
 
 import { parseMetric } from '../../src/run/measuring/metric-key.ts';
+import type { SweepRow } from '../../src/run/result.ts';
 import { markdownTable, readJson } from './results.ts';
 
 /** The incidents in the order of the page, and what the second cell of their sweep changes. */
@@ -24,29 +25,35 @@ const INCIDENTS = {
   'expiring-leases': 'a tenth of the leases',
 };
 
+/** The mean of each metric in one cell of a sweep. */
+type Means = Readonly<Record<string, number>>;
+
 /** The metrics of each cell of an incident's sweep, in its order. */
-function cellsOf(incident) {
-  const cells = new Map();
-  for (const { cell, metric, mean } of readJson(`symptoms/${incident}/sweep.json`)) {
-    const key = JSON.stringify(cell);
-    if (!cells.has(key)) cells.set(key, {});
-    cells.get(key)[metric] = mean;
-  }
-  return [...cells.values()];
+function cellsOf(incident: string): Means[] {
+  const cells = Map.groupBy(readJson<SweepRow[]>(`symptoms/${incident}/sweep.json`), ({ cell }) =>
+    JSON.stringify(cell),
+  );
+  return [...cells.values()].map((rows) => Object.fromEntries(rows.map(({ metric, mean }) => [metric, mean])));
 }
 
-function time(ms) {
+function time(ms: number | undefined): string {
   if (ms === undefined) return '–';
   return ms >= 1000 ? `${Number((ms / 1000).toPrecision(2))} s` : `${Number(ms.toPrecision(2))} ms`;
 }
 
-const link = (incident) => `[${incident}](../../scenarios/incidents/${incident}.yaml)`;
+const link = (incident: string): string => `[${incident}](../../scenarios/incidents/${incident}.yaml)`;
 
 /** One line per incident: what clients see, and how one remedy affects writes. */
-export function symptomsTable() {
+export function symptomsTable(): string {
   const rows = Object.entries(INCIDENTS).map(([incident, remedy]) => {
     const [bad, better] = cellsOf(incident);
-    const seen = ({ put_latency_median, put_latency_p99, lget_latency_p99, errors, leader_changes }) => [
+    const seen = ({
+      put_latency_median,
+      put_latency_p99,
+      lget_latency_p99,
+      errors,
+      leader_changes,
+    }: Means): string[] => [
       time(put_latency_median),
       time(put_latency_p99),
       time(lget_latency_p99),
@@ -56,7 +63,7 @@ export function symptomsTable() {
     const after =
       better &&
       `${remedy}: ${time(better.put_latency_median)}, ${time(better.put_latency_p99)}, ${better.errors} failed`;
-    return [link(incident), ...seen(bad), after ?? '–'];
+    return [link(incident), ...seen(bad!), after ?? '–'];
   });
   const heading = [
     'incident',
@@ -71,10 +78,10 @@ export function symptomsTable() {
 }
 
 /** One line per etcd error message: how often clients received it in each incident. */
-export function symptomsMessagesTable() {
-  const messages = new Map();
+export function symptomsMessagesTable(): string {
+  const messages = new Map<string, [incident: string, count: number][]>();
   for (const incident of Object.keys(INCIDENTS)) {
-    for (const [metric, count] of Object.entries(cellsOf(incident)[0])) {
+    for (const [metric, count] of Object.entries(cellsOf(incident)[0]!)) {
       const message = parseMetric(metric).labels.error;
       if (message !== undefined) messages.set(message, [...(messages.get(message) ?? []), [incident, count]]);
     }

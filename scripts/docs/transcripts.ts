@@ -1,7 +1,7 @@
 // The output of commands that the docs quote. `npm run results -- transcripts` runs them, and stores it in results/transcripts/.
 // An entry NAME is the block `output-NAME`.
 
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,18 +10,30 @@ import { recordPerLine } from '../record-per-line.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
+interface Transcript {
+  readonly command: string;
+  /** The paragraphs of stdout that the docs show, as the arguments of `slice` or as a pattern; default: all. */
+  readonly paragraphs?: [start: number, end?: number] | RegExp;
+  /** Cuts each paragraph short. */
+  readonly lines?: number;
+  /** A picture that the command writes. It is kept as NAME.svg. */
+  readonly picture?: string;
+  /** The tests run each command again, except the slow ones. `npm run results -- --check transcripts` checks those. */
+  readonly isSlow?: boolean;
+}
+
 const VARIANTS = 'examples/variants';
-const last = (command) => ({ command, paragraphs: [-1], isSlow: true });
-const table = (command) => ({ command, paragraphs: [1, 2], isSlow: true });
-const besideEtcd = (scenario, variant, more) =>
+const last = (command: string): Transcript => ({ command, paragraphs: [-1], isSlow: true });
+const table = (command: string): Transcript => ({ command, paragraphs: [1, 2], isSlow: true });
+const besideEtcd = (scenario: string, variant: string, more: string): Transcript =>
   table(`compare ${scenario} --vary "cluster.variant=etcd,${VARIANTS}/${variant}.js" ${more}`);
-const priority = (faults) =>
+const priority = (faults: string): Transcript =>
   besideEtcd(
     'decisions/witness',
     'election-priority',
     `--set "client.endpoints=m1,m2" --set stop.after=15s --set "faults=[${faults}]" --metrics "api_latency_median,no_writes" --replications 12`,
   );
-const quorums = (sizes) =>
+const quorums = (sizes: string): Transcript =>
   last(
     `check --set cluster.members=5 --set "cluster.variant={name: ${VARIANTS}/flexible-quorums.js, ${sizes}}" --seed 1`,
   );
@@ -29,25 +41,20 @@ const BOTH = '--vary "balancer=round-robin,pick-leader"';
 /** The table that compares start-up times. Tables for other metrics may follow it. */
 const SPEED_UPS = /^Start-up time(, compared| of .*, compared| .*in brackets)/;
 /** A sweep from the guide on the thesis. By default, the docs show its table of speed-ups. */
-const drawn = (sweep, picture, paragraphs = SPEED_UPS) => ({
+const drawn = (sweep: string, picture: string, paragraphs: Transcript['paragraphs'] = SPEED_UPS): Transcript => ({
   command: `sweep ${sweep} --out ${dirname(picture)}`,
   picture,
   paragraphs,
   isSlow: true,
 });
-const inTime = (balancer) => ({
+const inTime = (balancer: string): Transcript => ({
   ...last(
     `limit control-plane-start --set workload.version=1.34 --set balancer=${balancer} --vary delay=100ms..300ms --expect "readyz < 4m" --precision 1%`,
   ),
   lines: 2,
 });
 
-/**
- * `paragraphs` are those of stdout that the docs show, as the arguments of `slice` or as a pattern; default: all. `lines` cuts them short.
- * A `picture` that the command writes is kept as NAME.svg.
- * The tests run each command again, unless it `isSlow`: `npm run results -- --check transcripts` checks those.
- */
-export const TRANSCRIPTS = {
+export const TRANSCRIPTS: Readonly<Record<string, Transcript>> = {
   hello: { command: 'run hello', paragraphs: [0, 3] },
   'pick-leader': { command: 'run hello --balancer pick-leader', paragraphs: [2, 3] },
   crash: { command: 'run mine.yaml', paragraphs: [-1] },
@@ -123,23 +130,24 @@ export const TRANSCRIPTS = {
 };
 
 /** Copies the files that the commands refer to into a folder. */
-export function prepare(folder) {
+export function prepare(folder: string): void {
   cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
   cpSync(join(ROOT, VARIANTS, 'ranked-timeouts.js'), join(folder, 'mine.mjs'));
   cpSync(join(ROOT, 'examples'), join(folder, 'examples'), { recursive: true });
 }
 
-export const storedOutput = (name) => readFileSync(join(ROOT, `results/transcripts/${name}.txt`), 'utf8');
+export const storedOutput = (name: string): string =>
+  readFileSync(join(ROOT, `results/transcripts/${name}.txt`), 'utf8');
 
 /** Runs the commands in order, in one temporary folder, and writes their output to `out`. */
-export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
+export function recordTranscripts(out: string, names = Object.keys(TRANSCRIPTS)): void {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-transcripts-'));
   prepare(cwd);
   mkdirSync(out, { recursive: true });
   for (const name of names) {
-    console.log(`etcdsim ${TRANSCRIPTS[name].command}`);
-    writeFileSync(join(out, `${name}.txt`), outputOf(TRANSCRIPTS[name].command, cwd));
-    const { picture } = TRANSCRIPTS[name];
+    const { command, picture } = TRANSCRIPTS[name]!;
+    console.log(`etcdsim ${command}`);
+    writeFileSync(join(out, `${name}.txt`), outputOf(command, cwd));
     if (picture !== undefined) cpSync(join(cwd, picture), join(out, `${name}.svg`));
   }
   rmSync(cwd, { recursive: true });
@@ -148,27 +156,28 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
   writeFileSync(join(out, 'manifest.json'), recordPerLine({ version, commands }));
 }
 
-function outputOf(command, cwd) {
+function outputOf(command: string, cwd: string): string {
   const args = [...command.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
-  const options = { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] };
-  try {
-    return execFileSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], { ...options, timeout: 3_600_000 });
-  } catch (error) {
-    // Exit code 1 means that a check failed, which the docs show on purpose.
-    if (error.status === 1) return error.stdout;
-    throw error;
-  }
+  const { status, signal, stdout, error } = spawnSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], {
+    cwd,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: 3_600_000,
+  });
+  if (error !== undefined) throw error;
+  // Exit code 1 means that a check failed, which the docs show on purpose.
+  if (status !== 0 && status !== 1) throw new Error(`etcdsim ${command} ended with ${status ?? signal}`);
+  return stdout;
 }
 
-function transcript(name) {
-  const { command, paragraphs = [0], lines } = TRANSCRIPTS[name];
+function transcript(name: string): string {
+  const { command, paragraphs = [0], lines } = TRANSCRIPTS[name]!;
   const all = storedOutput(name).trimEnd().split('\n\n');
   const chosen = Array.isArray(paragraphs) ? all.slice(...paragraphs) : all.filter((text) => paragraphs.test(text));
   if (chosen.length === 0) throw new Error(`the transcript ${name} has no paragraph ${paragraphs}`);
   const shown = chosen.map((text) => text.split('\n').slice(0, lines).join('\n'));
-  const [before, after] = [!all[0].startsWith(shown[0]), shown.at(-1) !== all.at(-1)].map((isCut) =>
-    isCut ? ['...'] : [],
-  );
+  const before = all[0]!.startsWith(shown[0]!) ? [] : ['...'];
+  const after = shown.at(-1) === all.at(-1) ? [] : ['...'];
   return ['```console', `$ etcdsim ${command}`, ...before, shown.join('\n\n'), ...after, '```'].join('\n');
 }
 

@@ -12,11 +12,8 @@ import { delimiter, join, resolve } from 'node:path';
 import cmdShim from 'cmd-shim';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-// @ts-expect-error: a plain script
 import { allCommands, nameOf } from '../../scripts/docs/commands.ts';
-// @ts-expect-error: a plain script
 import { TRANSCRIPTS } from '../../scripts/docs/transcripts.ts';
-// @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.ts';
 import { quotedFor } from '../../src/words/shell.ts';
 import { spawnSync } from '../processes.ts';
@@ -73,9 +70,9 @@ async function documentedArguments(): Promise<readonly string[]> {
     (name) => name !== 'CHANGELOG.md',
   );
   const texts = files.map((file) => readFileSync(file, 'utf8'));
-  texts.push(...Object.values<{ command: string }>(TRANSCRIPTS).map(({ command }) => `  etcdsim ${command}`));
+  texts.push(...Object.values(TRANSCRIPTS).map(({ command }) => `  etcdsim ${command}`));
   texts.push((await invoke()).stderr, (await invoke('--help')).stdout);
-  for (const command of await allCommands()) texts.push((await invoke(...nameOf(command).split(' '), '--help')).stdout);
+  for (const command of allCommands()) texts.push((await invoke(...nameOf(command).split(' '), '--help')).stdout);
 
   const example = /(?:^#? +|`)(?:npx )?etcdsim ([a-z](?:"[^"\n]*"|'[^'\n]*'|(?! {2})[^\n`#|>&])*)/gm;
   const lines = texts.flatMap((text) => [...text.matchAll(example)].map(([, line]) => line!.trim()));

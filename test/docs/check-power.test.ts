@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-// @ts-expect-error: a script without types
 import { checkPowerTable, measuredWith } from '../../scripts/docs/check-power.ts';
-// @ts-expect-error: a script without types
 import { repeatFound } from '../../scripts/mutation/repeat-found.ts';
 
 test('only found changes are repeated, and one that now survives or crashes is lost', async () => {
@@ -15,7 +13,7 @@ test('only found changes are repeated, and one that now survives or crashes is l
     { id: 'broken', before: 'crashed', now: 'crashed' },
   ];
   const rows = cases.map(({ id, before }) => ({ id, result: before }));
-  const changes = cases.filter(({ now }) => now !== undefined);
+  const changes = cases.flatMap(({ id, now }) => (now === undefined ? [] : { id, now }));
   const search = async ({ now }: { readonly now: string }) => ({ result: now });
   expect(await repeatFound(rows, { changes, search, knownLosses: {}, print: () => {} })).toEqual({
     found: ['kept'],
@@ -56,6 +54,6 @@ test("the table counts as found only the mechanical changes that today's search 
     readFileSync(new URL(`../../results/check-power/${name}`, import.meta.url), 'utf8');
   const { repeated } = JSON.parse(read('manifest.json'));
   const found = repeated ? repeated.found + repeated.gone : read('mutations.jsonl').match(/"result":"found"/g)!.length;
-  const rows: string[] = checkPowerTable().match(/^\| mechanical.*/gm);
+  const rows = checkPowerTable().match(/^\| mechanical.*/gm)!;
   expect(rows.reduce((sum, row) => sum + Number(row.split('|')[4]), 0)).toBe(found);
 });

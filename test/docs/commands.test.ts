@@ -1,19 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-// @ts-expect-error: a plain script
 import { allCommands, nameOf } from '../../scripts/docs/commands.ts';
-// @ts-expect-error: a plain script
 import { prepare, storedOutput, TRANSCRIPTS } from '../../scripts/docs/transcripts.ts';
-// @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.ts';
 import { emptyFolder, typed } from '../cli/invoke.ts';
 
-const PAGES = (pages() as string[])
+const PAGES = pages()
   .filter((page) => page !== 'CHANGELOG.md')
   .map((page) => [page, readFileSync(page, 'utf8')] as const);
 
-test('the docs use only commands and options that exist', async () => {
-  const commands: { options: { long: string }[] }[] = await allCommands();
+test('the docs use only commands and options that exist', () => {
+  const commands = allCommands();
   const lines = PAGES.flatMap(([, text]) => [
     ...text.matchAll(/(?:^ {4}(?:npx )?|`)etcdsim ([a-z](?:\\\n|[^\n`#|>])*)/gm),
   ]);
@@ -32,7 +29,7 @@ test('the docs use only commands and options that exist', async () => {
 describe('output quoted in the docs (recorded by npm run results -- transcripts)', {
   tags: 'long',
 }, () => {
-  const all = Object.entries<{ command: string; isSlow?: boolean }>(TRANSCRIPTS);
+  const all = Object.entries(TRANSCRIPTS);
   test.each(all.filter(([, { isSlow }]) => !isSlow))(
     'the transcript %s matches the output of its command',
     async (name, { command }) => {

@@ -8,7 +8,6 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-// @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.ts';
 import { type Mutant, withMethod } from '../../src/checking/mutants/mutant.ts';
 import { builtInProperties } from '../../src/checking/properties.ts';
@@ -19,7 +18,7 @@ import { emptyFolder, typed } from '../cli/invoke.ts';
 
 /** The code of every example, by file name. A block of code in a page gives its name in its first line. */
 const EXAMPLES = new Map<string, string>();
-for (const page of pages() as string[]) {
+for (const page of pages()) {
   for (const [, name, code] of readFileSync(page, 'utf8').matchAll(/^```m?js\n(?:\/\/ (\S+\.mjs)\n)?(.*?)^```/gms))
     EXAMPLES.set(name ?? `${page}, block ${EXAMPLES.size}`, code!);
 }

@@ -1,7 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { expect, test } from 'vitest';
-// @ts-expect-error: a script without types
 import { recordSources, sourcesOf, staleResults, TRANSCRIPT_TOOLS } from '../../scripts/result-sources.ts';
 import { emptyFolder } from '../empty-folder.ts';
 
@@ -10,7 +9,7 @@ function projectWith(results: string[], root = emptyFolder()): string {
   for (const name of results) {
     mkdirSync(join(root, 'results', name), { recursive: true });
     for (const source of sourcesOf(name)) {
-      const [path, constant] = source.split('#');
+      const [path = '', constant] = source.split('#');
       const isFile = extname(path) !== '';
       mkdirSync(join(root, isFile ? dirname(path) : path), { recursive: true });
       if (isFile) writeFileSync(join(root, path), constant === undefined ? '' : `const ${constant} = {};`);
@@ -85,7 +84,7 @@ test('a source that does not exist is an error, which names it', () => {
 });
 
 test('all sources of the published results exist', () => {
-  const sources: string[] = readdirSync(new URL('../../results', import.meta.url)).flatMap(sourcesOf);
+  const sources = readdirSync(new URL('../../results', import.meta.url)).flatMap(sourcesOf);
   expect(sources.filter((source) => !existsSync(new URL(`../../${source}`, import.meta.url)))).toEqual([]);
 });
 
@@ -101,7 +100,5 @@ test('the transcripts become stale when a tool that they run changes, but not wh
 
 test('each command that the transcripts run has a folder of its name in src/tools', () => {
   expect(TRANSCRIPT_TOOLS).toContain('src/tools/run');
-  expect(TRANSCRIPT_TOOLS.filter((folder: string) => !existsSync(new URL(`../../${folder}`, import.meta.url)))).toEqual(
-    [],
-  );
+  expect(TRANSCRIPT_TOOLS.filter((folder) => !existsSync(new URL(`../../${folder}`, import.meta.url)))).toEqual([]);
 });

@@ -1,11 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-// @ts-expect-error: a plain script
 import { RULE_SWEEPS, RULES } from '../../scripts/docs/published-rules.ts';
-// @ts-expect-error: a plain script
 import { togetherOf, verdictOn } from '../../scripts/docs/rule-verdict.ts';
-// @ts-expect-error: a plain script
 import { figuresOf, judged } from '../../scripts/docs/rules.ts';
 import { runScenario } from '../../src/run/index.ts';
 import { suites } from '../../src/tools/reproduce/index.ts';
@@ -16,7 +13,7 @@ import { shippedScenario } from '../../src/tools/reproduce/runner.ts';
 const SCENARIOS = fileURLToPath(new URL('../../scenarios/rules/', import.meta.url));
 
 /** Judges a rule that allows at most (or at least) `limit`. `fine` lists the quantities at which the cluster is healthy. */
-function verdict(limit: number, fine: readonly number[], isAtLeast = false): { verdict: string; fineUpTo?: number } {
+function verdict(limit: number, fine: readonly number[], isAtLeast = false): ReturnType<typeof verdictOn> {
   const outcomes = [1, 2, 5, 10, 20, 50].map((quantity) => ({
     quantity,
     isAllowed: isAtLeast ? quantity >= limit : quantity <= limit,
@@ -51,13 +48,7 @@ describe('a verdict on a rule', () => {
   });
 });
 
-interface Rule {
-  readonly says: string;
-  readonly because: readonly (readonly [string, (at: unknown) => boolean])[];
-  readonly checkedWith: readonly string[];
-}
-
-describe.each((RULES as readonly Rule[]).map((rule) => [rule.says, rule] as const))('the rule "%s"', (_, rule) => {
+describe.each(RULES.map((rule) => [rule.says, rule] as const))('the rule "%s"', (_, rule) => {
   it('has an explanation that agrees with results/rules/', () => {
     const at = figuresOf(judged(rule));
     expect(rule.because.length).toBeGreaterThan(0);

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-// @ts-expect-error: a plain script
 import { agrees, wholeClusterScore } from '../../scripts/docs/running-clusters.ts';
 
 /* Checks the score of the predictions for whole clusters, which docs/reference/accuracy.md shows. */

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-// @ts-expect-error: a plain script
 import { recordPerLine } from '../../scripts/record-per-line.ts';
 import { type RunResult, runScenario } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
