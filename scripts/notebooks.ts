@@ -3,41 +3,40 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { type CellOutput, codeCells, type Notebook } from './notebooks/format.ts';
 import { pythonOutputs } from './notebooks/python.ts';
 import { typeScriptOutputs } from './notebooks/typescript.ts';
 import { pathOf } from './optional-programs.ts';
 
+export { codeCells };
+
 const FOLDER = fileURLToPath(new URL('../notebooks/', import.meta.url));
 
-export function notebooks() {
+export function notebooks(): string[] {
   return readdirSync(FOLDER)
     .filter((file) => file.endsWith('.ipynb'))
     .sort();
 }
 
-export function readNotebook(file) {
+export function readNotebook(file: string): Notebook {
   return JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
 }
 
 /** The optional programs that a notebook needs. */
-export function programsFor(notebook) {
+export function programsFor(notebook: Notebook): string[] {
   return languageOf(notebook) === 'typescript' ? [] : ['jupyter'];
 }
 
 /** Executes a notebook and returns each code cell's output in notebook format. */
-export function outputsOf(file) {
+export function outputsOf(file: string): CellOutput[][] {
   const notebook = readNotebook(file);
   return languageOf(notebook) === 'typescript'
     ? typeScriptOutputs(notebook, FOLDER)
     : pythonOutputs(join(FOLDER, file));
 }
 
-export function codeCells({ cells }) {
-  return cells.filter((cell) => cell.cell_type === 'code');
-}
-
 /** Executes all notebooks and saves their output. */
-export function refresh() {
+export function refresh(): void {
   for (const file of notebooks()) {
     const notebook = readNotebook(file);
     if (!programsFor(notebook).every(pathOf)) {
@@ -52,6 +51,6 @@ export function refresh() {
   }
 }
 
-function languageOf({ metadata }) {
+function languageOf({ metadata }: Notebook): string {
   return metadata.kernelspec.language;
 }

@@ -1,32 +1,23 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-// @ts-expect-error: a plain script
+import { type CellOutput, codeCells } from '../scripts/notebooks/format.ts';
 import { pythonOutputs } from '../scripts/notebooks/python.ts';
-// @ts-expect-error: a plain script
-import { codeCells, notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.ts';
+import { notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.ts';
 import { emptyFolder } from './cli/invoke.ts';
 
-interface Output {
-  readonly execution_count?: number;
-  readonly text?: readonly string[];
-  readonly data?: Readonly<Record<string, unknown>> | undefined;
-}
-
 /** Removes the pixels of figures, which depend on the matplotlib version. */
-function comparable(outputs: readonly Output[]): readonly Output[] {
+function comparable(outputs: readonly CellOutput[]): readonly CellOutput[] {
   return outputs.map(({ data, ...output }) =>
     data?.['image/png'] === undefined ? { data, ...output } : { ...output, data: { ...data, 'image/png': 'a figure' } },
   );
 }
 
-describe.each(notebooks() as string[])('%s', (file) => {
+describe.each(notebooks())('%s', (file) => {
   const notebook = readNotebook(file);
 
   it('produces its stored outputs when executed', { tags: programsFor(notebook) }, () => {
-    const shown: readonly (readonly Output[])[] = codeCells(notebook).map(
-      (cell: { outputs: Output[] }) => cell.outputs,
-    );
+    const shown = codeCells(notebook).map((cell) => cell.outputs);
     expect(shown.flat().length).toBeGreaterThan(0);
     expect(outputsOf(file).map(comparable)).toEqual(shown.map(comparable));
   });
@@ -41,11 +32,12 @@ describe('delay-sweep.ipynb with other balancers', { tags: 'jupyter' }, () => {
         .join('')
         .replace(/--vary delay=.*'/, `--vary delay=0ms --vary balancer=${balancers} --replications 1 --jobs 1'`)
         .replaceAll("'../", `r'${resolve('.')}/`)
-        .replace('plt.show()', "print('legend', *axes.get_legend_handles_labels()[1], sep='|')");
+        .replace('plt.show()', "print('legend', *axes.get_legend_handles_labels()[1], sep='|')")
+        .split(/(?<=\n)/);
     }
     const file = join(emptyFolder(), 'copy.ipynb');
     writeFileSync(file, JSON.stringify(notebook));
-    const outputs: readonly Output[] = pythonOutputs(file).flat();
+    const outputs = pythonOutputs(file).flat();
     const lines = outputs.flatMap(({ text = [] }) => text).filter((line) => line.startsWith('legend|'));
     return lines.map((line) => line.trim().split('|').slice(1));
   }
