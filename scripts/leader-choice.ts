@@ -3,35 +3,59 @@
 //
 // Compares the default forecaster with plain pick leader on random cases, and writes one row per case to FOLDER/NAME.csv. Each name
 // seeds a different set. `--build` scores the forecaster of another built checkout, and `--show` prints the scenario of one case.
-// `npm run results -- leader-choice` scores the two sets of docs/studies/forecasting.md. Run `npm run build` first.
+// `npm run results -- leader-choice` scores the two sets of docs/studies/forecasting.md.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { stringify } from 'csv-stringify/sync';
 import { stringify as toYaml } from 'yaml';
 import { Streams } from '../src/engine/index.ts';
 import * as ownLibrary from '../src/index.ts';
-import { drawCase, scoreCase } from './leader-choice/cases.ts';
+import { type Library, libraryIn } from './built-library.ts';
+import {
+  type CaseScore,
+  type CaseTraits,
+  type DrawnCase,
+  drawCase,
+  type Replications,
+  scoreCase,
+} from './leader-choice/cases.ts';
 
 /** The rule was developed on the first set. The second was drawn and scored only after the rule was final. */
-const SETS = ['development', 'held-out'];
+const SETS = ['development', 'held-out'] as const;
 const CASES = 120;
 const REPLICATIONS = 3;
 /** A case counts as slower or faster if it differs by more than this fraction. */
 const MARGIN = 0.1;
 /** Packet loss makes single runs differ severalfold, so a slower case is scored again with this many further replications. */
 const FURTHER_REPLICATIONS = 20;
-const BALANCERS = ['pick-leader', 'pick-leader-forecast'];
+const BALANCERS = ['pick-leader', 'pick-leader-forecast'] as const;
 
-const caseNamed = (name) => drawCase(name, new Streams(name).stream('case'));
-const rounded = (value) => Number(value.toPrecision(4));
+interface CaseRow extends CaseTraits {
+  readonly case: string;
+  readonly unit: string;
+  readonly pick_leader: number;
+  readonly forecast: number;
+  readonly ratio: number;
+  readonly ratio_repeated: number | '';
+  readonly transfers: number;
+  readonly further_errors: number;
+}
 
-function rowOf(name, library) {
+type ScorePair = readonly [plain: CaseScore, forecast: CaseScore];
+
+const caseNamed = (name: string): DrawnCase => drawCase(name, new Streams(name).stream('case'));
+const rounded = (value: number): number => Number(value.toPrecision(4));
+
+function rowOf(name: string, library: Library): CaseRow {
   const { scenario, traits } = caseNamed(name);
-  const scoreBoth = (runs) => BALANCERS.map((balancer) => scoreCase(library, scenario, { balancer, ...runs }));
-  const ratioOf = ([plain, forecast]) => rounded(forecast.score / plain.score);
+  const scoreBoth = (runs: Replications): ScorePair => [
+    scoreCase(library, scenario, { balancer: BALANCERS[0], ...runs }),
+    scoreCase(library, scenario, { balancer: BALANCERS[1], ...runs }),
+  ];
+  const ratioOf = ([plain, forecast]: ScorePair): number => rounded(forecast.score / plain.score);
   const [plain, forecast] = scoreBoth({ replications: REPLICATIONS });
   const ratio = ratioOf([plain, forecast]);
   return {
@@ -48,7 +72,7 @@ function rowOf(name, library) {
   };
 }
 
-function recordSet(folder, { set, cases = CASES, library = ownLibrary }) {
+function recordSet(folder: string, { set, cases, library }: { set: string; cases: number; library: Library }): void {
   const rows = Array.from({ length: cases }, (_, i) => rowOf(`${set}-${i + 1}`, library));
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, `${set}.csv`), stringify(rows, { header: true }));
@@ -61,12 +85,12 @@ function recordSet(folder, { set, cases = CASES, library = ownLibrary }) {
     console.log(`  ${row.case}: ${row.ratio} times as slow, and ${row.ratio_repeated} when repeated`);
 }
 
-export function recordLeaderChoice(folder) {
-  for (const set of SETS) recordSet(folder, { set });
+export function recordLeaderChoice(folder: string): void {
+  for (const set of SETS) recordSet(folder, { set, cases: CASES, library: ownLibrary });
 }
 
-async function main() {
-  const text = { type: 'string' };
+function main(): void {
+  const text = { type: 'string' } as const;
   const options = { set: { ...text, default: SETS[0] }, cases: text, build: text, show: text };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   if (values.show !== undefined) {
@@ -81,8 +105,8 @@ async function main() {
     );
     process.exit(2);
   }
-  const library = values.build && (await import(pathToFileURL(resolve(values.build, 'dist/index.js'))));
-  recordSet(positionals[0], { set: values.set, cases, library });
+  const library = values.build === undefined ? ownLibrary : libraryIn(values.build);
+  recordSet(positionals[0]!, { set: values.set, cases, library });
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await main();
+if (process.argv[1] === fileURLToPath(import.meta.url)) main();

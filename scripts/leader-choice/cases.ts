@@ -4,12 +4,50 @@
  * A *case* is a scenario without a balancer. Its *traits* are the drawn choices that describe it, such as its placement of members.
  */
 
+import type { RunResult, Stream } from '../../src/index.ts';
+import type { Library } from '../built-library.ts';
+
+export interface CaseTraits {
+  readonly members: number;
+  readonly placement: keyof typeof PLACEMENTS;
+  readonly clients: number;
+  readonly workload: keyof typeof WORKLOADS;
+  readonly timing: keyof typeof TIMINGS;
+  /** `trouble` and `target` are empty if there is no fault. */
+  readonly trouble: keyof typeof TROUBLES | '';
+  readonly target: string;
+}
+
+/** The parts of a scenario that scoring needs. */
+export interface CaseScenario {
+  readonly name: string;
+  readonly workload: { readonly kind: string };
+  readonly client?: object;
+}
+
+export interface DrawnCase {
+  readonly scenario: CaseScenario;
+  readonly traits: CaseTraits;
+}
+
+/** Picks one of its arguments at random. */
+type Draw = <const Value>(...values: Value[]) => Value;
+
+interface Placement {
+  /** The zone of each host. */
+  readonly of: Record<string, string>;
+  /** The zones in which a client may be. */
+  readonly clientZones: readonly string[];
+  readonly rtt: string | object;
+  /** The egress delay of all members. */
+  readonly delayMs?: number;
+}
+
 const REGIONS = [
   ...['us-east-1', 'us-west-1', 'us-west-2', 'eu-west-1', 'eu-central-1'],
   ...['ap-northeast-1', 'ap-southeast-1', 'ap-southeast-2', 'sa-east-1'],
 ];
 
-/** Each placement returns the members' zones, the zones in which a client may be, and the RTTs. `delayMs` is the egress delay of all members. */
 const PLACEMENTS = {
   'equal delays': (draw, members) => ({
     ...inZones(members, ['a']),
@@ -17,7 +55,7 @@ const PLACEMENTS = {
     delayMs: draw(0, 5, 15, 30, 45, 100),
   }),
   'three zones'(draw, members) {
-    const rtt = () => draw('1ms', '2ms', '5ms');
+    const rtt = (): string => draw('1ms', '2ms', '5ms');
     return { ...inZones(members, ['a', 'b', 'c']), rtt: { a: { b: rtt(), c: rtt() }, b: { c: rtt() } } };
   },
   'one remote site'(draw, members) {
@@ -26,16 +64,16 @@ const PLACEMENTS = {
     return { ...inZones(members, zones), rtt: { a: { b: '1ms', far }, b: { far } } };
   },
   regions(draw, members) {
-    const regions = [];
+    const regions: string[] = [];
     const count = Math.min(members.length, draw(3, 5));
     while (regions.length <= count) regions.push(draw(...REGIONS.filter((region) => !regions.includes(region))));
     // The last region has no member.
     return { ...inZones(members, regions.slice(0, count)), clientZones: regions, rtt: 'aws-regions' };
   },
-};
+} satisfies Record<string, (draw: Draw, members: readonly string[]) => Placement>;
 
-function inZones(members, zones) {
-  const of = Object.fromEntries(members.map((member, i) => [member, zones[i % zones.length]]));
+function inZones(members: readonly string[], zones: readonly string[]): Pick<Placement, 'of' | 'clientZones'> {
+  const of = Object.fromEntries(members.map((member, i) => [member, zones[i % zones.length]!]));
   return { of, clientZones: [...new Set(zones)] };
 }
 
@@ -44,13 +82,13 @@ const TIMINGS = {
   passing: (draw) => ({ for: draw('3s', '10s', '20s', '60s') }),
   lasting: () => ({}),
   recurring: (draw) => ({ for: draw('5s', '10s', '25s'), every: draw('33s', '62s', '121s') }),
-};
+} satisfies Record<string, (draw: Draw) => object | undefined>;
 
 const TROUBLES = {
   delay: (draw, delayMs) => ({ action: 'egress-delay', delay: `${delayMs + draw(60, 150, 300, 600)}ms` }),
   'slow disk': (draw) => ({ action: 'slow-disk', extra: draw('100ms', '300ms') }),
   'packet loss': (draw) => ({ action: 'packet-loss', ratio: draw('5%', '15%') }),
-};
+} satisfies Record<string, (draw: Draw, delayMs: number) => object>;
 
 const WORKLOADS = {
   requests: {
@@ -61,14 +99,14 @@ const WORKLOADS = {
   start: { workload: { kind: 'kube-apiserver-init', version: '1.34' }, stop: { after: '20m' } },
 };
 
-/** @param stream the source of all random choices @returns `{ scenario, traits }` */
-export function drawCase(name, stream) {
-  const draw = (...values) => stream.pickFrom(values);
+/** @param stream the source of all random choices */
+export function drawCase(name: string, stream: Stream): DrawnCase {
+  const draw: Draw = (...values) => stream.pickFrom(values);
   const traits = {
     members: draw(3, 3, 5, 7),
     placement: draw('equal delays', 'three zones', 'one remote site', 'one remote site', 'regions', 'regions'),
     clients: draw(1, 1, 2, 3),
-    workload: draw(...Array(7).fill('requests'), 'start'),
+    workload: draw(...Array<'requests'>(7).fill('requests'), 'start'),
     timing: draw('none', 'passing', 'passing', 'lasting', 'recurring', 'recurring'),
     trouble: draw('delay', 'delay', 'delay', 'slow disk', 'packet loss'),
     target: draw('first leader', 'first leader', 'first leader', 'each leader', 'follower'),
@@ -76,7 +114,7 @@ export function drawCase(name, stream) {
 
   // Place the members, the clients and the first leader.
   const members = Array.from({ length: traits.members }, (_, i) => `m${i + 1}`);
-  const { of, clientZones, rtt, delayMs = 0 } = PLACEMENTS[traits.placement](draw, members);
+  const { of, clientZones, rtt, delayMs = 0 }: Placement = PLACEMENTS[traits.placement](draw, members);
   for (let i = 1; i <= traits.clients; i++) of[`client${i}`] = draw(...clientZones);
   const leader = draw(...members);
 
@@ -97,20 +135,33 @@ export function drawCase(name, stream) {
   return { scenario, traits: timing === undefined ? { ...traits, trouble: '', target: '' } : traits };
 }
 
-/**
- * Runs a case with one balancer, and returns means over the replications.
- *
- * `score` is the start-up time in seconds, or else the mean latency of all requests in ms, including those that failed.
- *
- * The first argument is what `etcdsim` exports. `first` is the number of the first replication.
- */
-export function scoreCase({ parseScenario, runScenario }, scenario, { balancer, replications, first = 0 }) {
+export interface Replications {
+  readonly replications: number;
+  /** The number of the first replication. */
+  readonly first?: number;
+}
+
+/** Means over the replications. */
+export interface CaseScore {
+  /** The start-up time in seconds, or else the mean latency of all requests in ms, including those that failed. */
+  readonly score: number;
+  readonly errors: number;
+  readonly transfers: number;
+}
+
+/** Runs a case with one balancer. */
+export function scoreCase(
+  { parseScenario, runScenario }: Library,
+  scenario: CaseScenario,
+  { balancer, replications, first = 0 }: Replications & { readonly balancer: string },
+): CaseScore {
   const parsed = parseScenario(JSON.stringify({ ...scenario, client: { ...scenario.client, balancer } }));
   const runs = Array.from({ length: replications }, (_, i) => runScenario(parsed, { replication: first + i }).result);
-  const mean = (read) => runs.reduce((sum, run) => sum + read(run), 0) / runs.length;
-  const meanOf = (metric) => mean(({ metrics }) => metrics[metric]?.value ?? 0);
+  const mean = (read: (run: RunResult) => number): number =>
+    runs.reduce((sum, run) => sum + read(run), 0) / runs.length;
+  const meanOf = (metric: string): number => mean(({ metrics }) => metrics[metric]?.value ?? 0);
   // If start-up did not finish, use the length of the run.
-  const startSec = ({ metrics }) => metrics.total?.value ?? parsed.settings.stop.afterUs / 1e6;
+  const startSec = ({ metrics }: RunResult): number => metrics.total?.value ?? parsed.settings.stop.afterUs / 1e6;
   return {
     score: scenario.workload.kind === 'open-loop' ? meanOf('wait_mean') : mean(startSec),
     errors: meanOf('errors'),

@@ -5,17 +5,16 @@
 
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-// @ts-expect-error: a script without types
-import { drawCase, scoreCase } from '../../../scripts/leader-choice/cases.ts';
+import { type CaseScenario, drawCase, scoreCase } from '../../../scripts/leader-choice/cases.ts';
 import { Streams } from '../../../src/engine/index.ts';
 import * as library from '../../../src/index.ts';
 
 /** The default forecaster's mean latency, or start-up time, divided by pick leader's. */
-function ratioOf(scenario: object): number {
+function ratioOf(scenario: CaseScenario): number {
   const [plain, forecast] = ['pick-leader', 'pick-leader-forecast'].map(
     (balancer) => scoreCase(library, scenario, { balancer, replications: 1 }).score,
   );
-  return forecast / plain;
+  return forecast! / plain!;
 }
 
 // Packet loss is left out, since single runs with it differ severalfold by chance.
