@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
 import { version } from '../src/cli/package-info.ts';
 import { loadModel, shippedModels } from '../src/host/files/models.ts';
-import { classify } from '../src/model/forecast/classifier.ts';
-import { isDelayed } from '../src/model/forecast/features.ts';
+import { type Classifier, classify } from '../src/model/forecast/classifier.ts';
+import { type Features, isDelayed } from '../src/model/forecast/features.ts';
 import { runScenario } from '../src/run/run.ts';
 import { InvalidScenario, parseScenario } from '../src/scenario/index.ts';
 import { recordPerLine } from './record-per-line.ts';
@@ -33,8 +33,20 @@ const METHOD = {
   healthy: { totalSec: 3600, runSec: 600 },
 };
 
+/** A workload, and the one-way delay between members. */
+interface WorkloadSetting {
+  readonly delay: string;
+  readonly workload: object;
+}
+
+interface RunPlan {
+  readonly seed: number;
+  readonly faults?: readonly object[];
+  readonly stopSec: number;
+}
+
 /** @returns the leader's rates at each scrape but the first */
-function windowsOf({ delay, workload }, { seed, faults = [], stopSec }) {
+function windowsOf({ delay, workload }: WorkloadSetting, { seed, faults = [], stopSec }: RunPlan): Features[] {
   const document = {
     name: 'detection',
     seed,
@@ -48,29 +60,29 @@ function windowsOf({ delay, workload }, { seed, faults = [], stopSec }) {
   const parsed = parseScenario(JSON.stringify(document), document.name);
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   // A run with faults may be followed by a baseline run without faults. Each run loads the model once.
-  const runs = [];
-  const modelNamed = () => {
-    const windows = [];
+  const runs: Features[][] = [];
+  const modelNamed = (): Classifier => {
+    const windows: Features[] = [];
     runs.push(windows);
-    const probabilities = (features) => {
+    const probabilities = (features: Features): number[] => {
       windows.push(features);
       return [1, 0, 0, 0];
     };
     return { name: 'recorder', probabilities };
   };
   const { metrics } = runScenario(parsed.scenario, { replication: 0, document, version: version(), modelNamed }).result;
-  if (metrics.forecast_scrapes_failed.value + metrics.leader_changes.value > 0) {
+  if (metrics.forecast_scrapes_failed!.value + metrics.leader_changes!.value > 0) {
     throw new Error(`a window is missing, so the times of the others are unknown: ${JSON.stringify(document)}`);
   }
-  return runs[0];
+  return runs[0]!;
 }
 
-const isAlarm = (model, features) => isDelayed(classify(model, features));
+const isAlarm = (model: Classifier, features: Features): boolean => isDelayed(classify(model, features));
 
-function healthyWindows(setting) {
+function healthyWindows(setting: WorkloadSetting): Features[] {
   const { totalSec, runSec } = METHOD.healthy;
   const wanted = totalSec / METHOD.scrapeSec;
-  const windows = [];
+  const windows: Features[] = [];
   for (let seed = 1; windows.length < wanted; seed++) {
     windows.push(...windowsOf(setting, { seed, stopSec: runSec + 1 }));
   }
@@ -78,7 +90,7 @@ function healthyWindows(setting) {
 }
 
 /** @returns for each onset, the scrapes that follow it */
-function delayedScrapes(setting, delayMs) {
+function delayedScrapes(setting: WorkloadSetting, delayMs: number): { features: Features; afterSec: number }[][] {
   return METHOD.onsetsSec.map((onsetSec, i) => {
     const faults = [{ at: `${onsetSec}s`, action: 'egress-delay', target: 'm1', delay: `${delayMs}ms` }];
     return windowsOf(setting, { seed: i + 1, faults, stopSec: onsetSec + METHOD.patienceSec })
@@ -87,10 +99,10 @@ function delayedScrapes(setting, delayMs) {
   });
 }
 
-function rowsOf([workload, setting]) {
+function rowsOf([workload, setting]: [string, WorkloadSetting]): Record<string, string | number>[] {
   console.error(workload);
   const healthy = healthyWindows(setting);
-  const delayed = METHOD.delaysMs.map((delayMs) => [delayMs, delayedScrapes(setting, delayMs)]);
+  const delayed = METHOD.delaysMs.map((delayMs) => [delayMs, delayedScrapes(setting, delayMs)] as const);
   return shippedModels().flatMap((name) => {
     const model = loadModel(name);
     const falseAlarms = healthy.filter((features) => isAlarm(model, features)).length;
@@ -109,7 +121,7 @@ function rowsOf([workload, setting]) {
   });
 }
 
-export function recordDetection(folder) {
+export function recordDetection(folder: string): void {
   const rows = Object.entries(METHOD.workloads).flatMap(rowsOf);
   const manifest = { version: version(), command: 'npm run results -- detection', ...METHOD };
   mkdirSync(folder, { recursive: true });

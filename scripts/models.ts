@@ -13,7 +13,7 @@ const SETTINGS = ['thesis', 'recorded'];
 const KINDS = ['xgboost', 'ann', 'threshold-rule', 'nearest-neighbour'];
 const WITH_LIBRARY = ['xgboost', 'ann'];
 
-function etcdsim(...args) {
+function etcdsim(...args: string[]): void {
   console.log(`etcdsim ${args.join(' ')}`);
   const { status } = spawnSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], {
     stdio: ['ignore', 'ignore', 'inherit'],
