@@ -24,8 +24,8 @@ const module = mkdtempSync(join(tmpdir(), 'etcdsim-kubernetes-'));
 process.on('exit', () => rmSync(module, { recursive: true, force: true }));
 
 /** Runs `go` in the temporary module and returns its output. Exits if `go` fails. */
-function go(...args) {
-  const options = { cwd: module, env: { ...process.env, CGO_ENABLED: '0' }, encoding: 'utf8' };
+function go(...args: string[]): string {
+  const options = { cwd: module, env: { ...process.env, CGO_ENABLED: '0' }, encoding: 'utf8' } as const;
   const { status, stdout, error } = spawnSync('go', args, { ...options, stdio: ['ignore', 'pipe', 'inherit'] });
   if (status === 0) return stdout;
   console.error(`error: go ${args[0]} failed${error === undefined ? '' : `: ${error.message}`}`);
@@ -33,13 +33,13 @@ function go(...args) {
 }
 
 /** Kubernetes requires its staging modules at v0.0.0, which does not exist. Each is replaced by its matching release. */
-function goMod() {
-  const { GoMod } = JSON.parse(go('list', '-m', '-json', `k8s.io/kubernetes@v${release}`));
+function goMod(): string {
+  const { GoMod }: { GoMod: string } = JSON.parse(go('list', '-m', '-json', `k8s.io/kubernetes@v${release}`));
   const upstream = readFileSync(GoMod, 'utf8');
   const staging = [...upstream.matchAll(/^\s*(k8s\.io\/\S+) => \.\/staging/gm)].map(([, name]) => name);
   return [
     'module kubernetes',
-    ...upstream.match(/^(go|godebug) [^(\n]+$/gm),
+    ...upstream.match(/^(go|godebug) [^(\n]+$/gm)!,
     `require k8s.io/kubernetes v${release}`,
     ...staging.map((name) => `replace ${name} => ${name} v0${release.slice(1)}`),
     '',

@@ -9,16 +9,26 @@ import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { until } from '../src/tools/verify/real/clock.ts';
-import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
-import { findProgram, isExecutable, Processes } from '../src/tools/verify/real/processes.ts';
-import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import type { RealMember } from '../src/tools/verify/real/etcd-cluster.ts';
+import { type CommandLine, findProgram, isExecutable, type Processes } from '../src/tools/verify/real/processes.ts';
+import type { Finding, TrialOutcome } from './findings/finding.ts';
 import { FINDINGS } from './findings/trials.ts';
+import { withCluster } from './with-cluster.ts';
 
 const MAX_TRIALS = 60;
 const MAX_STARTS = 3;
 
-function readArguments() {
-  const options = { etcd: { type: 'string' }, trials: { type: 'string' }, control: { type: 'boolean' } };
+/** A finding, fitted to the release of etcd and to the options. */
+interface TrialPlan extends Pick<Finding, 'cluster' | 'run'> {
+  readonly isControl: boolean;
+  /** How a member is started. */
+  readonly command: CommandLine;
+}
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+function readArguments(): { plan: TrialPlan; release: string; trials: number | undefined } {
+  const options = { etcd: { type: 'string' }, trials: { type: 'string' }, control: { type: 'boolean' } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const name = positionals.join(' ');
   if (!Object.hasOwn(FINDINGS, name))
@@ -29,19 +39,19 @@ function readArguments() {
   if (etcd === undefined || !isExecutable(etcd))
     throw new Error(`${values.etcd ?? 'etcd'}: no such program\nhint: name one with --etcd`);
   const release = releaseOf(etcd);
-  const { cluster, before3_6, needs3_6, extraFsyncMs, needsStrace, hasControl, run } = FINDINGS[name];
+  const { cluster, before3_6, needs3_6, extraFsyncMs, needsStrace, hasControl, run } = FINDINGS[name]!;
   const isControl = values.control === true;
   if (isControl && !hasControl) throw new Error(`--control: ${name} has no control`);
   const isOld = /^3\.[0-5]\./.test(release);
   if (isOld && needs3_6)
     throw new Error(`${name} needs etcd 3.6 or later, found ${release}\nhint: name one with --etcd`);
   if (needsStrace) findStrace();
-  const finding = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run, isControl };
   const command = extraFsyncMs === undefined ? [etcd] : withSlowFsync(etcd, extraFsyncMs);
-  return { finding, command, release, trials: values.trials && Number(values.trials) };
+  const plan = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run, isControl, command };
+  return { plan, release, trials: values.trials === undefined ? undefined : Number(values.trials) };
 }
 
-function findStrace() {
+function findStrace(): string {
   const strace = findProgram('strace');
   if (strace === undefined)
     throw new Error('strace: no such program\nhint: install it, since this trial slows down fsyncs');
@@ -49,20 +59,20 @@ function findStrace() {
 }
 
 /** The command with which strace delays each fsync. It still needs the program or the process. */
-function delayingFsync(extraMs) {
+function delayingFsync(extraMs: number): CommandLine {
   const delay = ['-e', 'trace=fdatasync', '-e', `inject=fdatasync:delay_exit=${1000 * extraMs}`];
   return [findStrace(), '-f', '-o', '/dev/null', ...delay];
 }
 
 /** The command that runs etcd with slow fsyncs. With -D, signals still go to etcd itself. */
-function withSlowFsync(etcd, extraMs) {
+function withSlowFsync(etcd: string, extraMs: number): CommandLine {
   return [...delayingFsync(extraMs), '-D', '--seccomp-bpf', etcd];
 }
 
 /** Slows down the fsyncs of a running member. @throws Error if strace may not attach to it */
-async function slowDownFsync(processes, member, extraMs) {
+async function slowDownFsync(processes: Processes, member: RealMember, extraMs: number): Promise<void> {
   let isAttached = false;
-  const onLine = (line) => {
+  const onLine = (line: string) => {
     isAttached ||= line.includes(' attached');
   };
   processes.start('strace', [...delayingFsync(extraMs), '-p', String(member.pid)], { onLine });
@@ -70,7 +80,7 @@ async function slowDownFsync(processes, member, extraMs) {
 }
 
 /** Returns the release, such as `3.6.17`. @throws Error if the program is not etcd */
-function releaseOf(etcd) {
+function releaseOf(etcd: string): string {
   const printed = execFileSync(etcd, ['--version'], { encoding: 'utf8', timeout: 60_000 });
   const release = /^etcd Version: (\S+)/m.exec(printed)?.[1];
   if (release === undefined) throw new Error(`${etcd} is not etcd: --version names no release`);
@@ -78,56 +88,49 @@ function releaseOf(etcd) {
 }
 
 /** @throws Error if the members do not start */
-async function runTrial({ cluster: settings, run, isControl }, command) {
-  const processes = new Processes(temporaryFolder());
-  const interrupt = () => processes.stop().then(() => process.exit(130));
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
-  let cluster;
-  try {
-    cluster = await loopbackCluster(processes, { cluster: settings }, () => command);
-    const { leader, members, parts } = cluster;
+function runTrial({ cluster: settings, run, isControl, command }: TrialPlan): Promise<TrialOutcome> {
+  return withCluster({ cluster: settings }, command, (cluster) => {
+    const { members, parts } = cluster;
+    const leader = cluster.leader!;
     const followers = members.filter((member) => member !== leader);
     const outcome = run({
       cluster,
       leader,
       followers,
+      follower: followers[0]!,
       network: parts.network,
       isControl,
-      slowDownFsync: (member, extraMs) => slowDownFsync(processes, member, extraMs),
+      slowDownFsync: (member, extraMs) => slowDownFsync(parts.processes, member, extraMs),
     });
-    return await outcome.catch(({ message }) => ({ text: `inconclusive: ${message}` }));
-  } finally {
-    cluster?.parts.network.close();
-    await processes.stop();
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-  }
+    return outcome.catch((error) => ({ text: `inconclusive: ${messageOf(error)}` }));
+  });
 }
 
 /** Retries on a port conflict: another program may take a chosen port before the member starts. */
-async function runTrialOnFreePorts(finding, command) {
+async function runTrialOnFreePorts(plan: TrialPlan): Promise<TrialOutcome> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await runTrial(finding, command);
+      return await runTrial(plan);
     } catch (error) {
-      if (attempt === MAX_STARTS || !error.message.includes('address already in use')) throw error;
+      if (attempt === MAX_STARTS || !messageOf(error).includes('address already in use')) throw error;
     }
   }
 }
 
 try {
-  const { finding, command, release, trials } = readArguments();
+  const { plan, release, trials } = readArguments();
   let [done, shown, absent] = [0, 0, 0];
-  const isDecided = () => shown > 0 || (finding.isControl && absent > 0);
+  const isDecided = () => shown > 0 || (plan.isControl && absent > 0);
   while (trials === undefined ? !isDecided() && done < MAX_TRIALS : done < trials) {
-    const { text, isBug } = await runTrialOnFreePorts(finding, command);
+    const { text, isBug } = await runTrialOnFreePorts(plan);
     console.log(`trial ${++done}, etcd ${release}: ${text}`);
     if (isBug) shown++;
     if (isBug === false) absent++;
   }
   console.log(`reproduced in ${shown} of ${done} trials`);
-  const isAsExpected = finding.isControl ? absent > 0 && shown === 0 : shown > 0;
+  const isAsExpected = plan.isControl ? absent > 0 && shown === 0 : shown > 0;
   process.exit(isAsExpected ? 0 : 1);
-} catch ({ message }) {
-  console.error(`error: ${message}`);
+} catch (error) {
+  console.error(`error: ${messageOf(error)}`);
   process.exit(2);
 }

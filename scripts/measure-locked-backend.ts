@@ -2,44 +2,54 @@
 // measurements/locked-backend.csv.
 //
 // A defragmentation holds the backend's locks until it has renamed the new file, and strace delays that rename. The WAL is not slowed
-// down. Each call gets a defragmentation of its own. The script needs strace and a build, and listens on 127.0.0.1 only.
+// down. Each call gets a defragmentation of its own. The script needs strace, and listens on 127.0.0.1 only.
 
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../src/tools/verify/real/clock.ts';
-import { openConnection, openStream } from '../src/tools/verify/real/etcd-grpc.ts';
-import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
-import { freePorts, Processes, signalAndWait } from '../src/tools/verify/real/processes.ts';
-import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import type { RealMember } from '../src/tools/verify/real/etcd-cluster.ts';
+import { type Method, openConnection, openStream } from '../src/tools/verify/real/etcd-grpc.ts';
+import { freePorts, signalAndWait } from '../src/tools/verify/real/processes.ts';
+import { withCluster } from './with-cluster.ts';
 
 const LOCKED_MS = 2000;
 /** A call is sent this long after the defragmentation was requested. */
 const SENT_AFTER_MS = 400;
 const PUT = { key: 'key', value: 'value' };
 
-const grant = async (member) => (await member.ask('LeaseGrant', { ttlSec: 600 })).leaseId;
-const unary = (method, message) => (members) => () => members.locked.ask(method, message);
+type Call = () => Promise<unknown>;
+/** Prepares a call while nothing is locked. */
+type Preparation = (members: Readonly<Record<'locked' | 'other', RealMember>>) => Call | Promise<Call>;
+
+const grant = async (member: RealMember): Promise<string> => (await member.ask('LeaseGrant', { ttlSec: 600 })).leaseId;
+const unary =
+  (method: Method, message: object): Preparation =>
+  (members) =>
+  () =>
+    members.locked.ask(method, message);
 
 /** Opens a stream, and returns a function that sends one message and waits for the next response. */
-function streamTo(member, method) {
+function streamTo(member: RealMember, method: 'Watch' | 'LeaseKeepAlive'): (message: object) => Promise<unknown> {
   const stream = openStream(openConnection(new URL(member.url).host), method, false).on('error', () => {});
-  return (message) => stream.write(message) && once(stream, 'data');
+  return (message) => {
+    stream.write(message);
+    return once(stream, 'data');
+  };
 }
 
-async function renewalAt(member) {
+async function renewalAt(member: RealMember): Promise<Call> {
   const [leaseId, send] = [await grant(member), streamTo(member, 'LeaseKeepAlive')];
   await send({ leaseId });
   return () => send({ leaseId });
 }
 
-async function onOpenWatch(member, message) {
+async function onOpenWatch(member: RealMember, message: object): Promise<Call> {
   const send = streamTo(member, 'Watch');
   await send({ create: { key: 'idle', watchId: 1 } });
   return () => send(message);
 }
 
-/** Each function prepares a call while nothing is locked, and returns a function that makes the call. */
-const CALLS = {
+const CALLS: Readonly<Record<string, Preparation>> = {
   get: unary('Range', { key: 'key' }),
   'serializable get': unary('Range', { key: 'key', serializable: true }),
   'read-only txn': unary('Txn', { success: [{ Range: { key: 'key', serializable: true } }] }),
@@ -85,13 +95,13 @@ const CALLS = {
 };
 
 /** @returns `response` or the call's error, its latency, and for how long the member stayed locked after the call was sent */
-async function measure(call, locked) {
+async function measure(call: Call, locked: RealMember): Promise<(string | number)[]> {
   const defragmented = locked.ask('Defragment', {}, 30e6).then(() => performance.now());
   await sleep(SENT_AFTER_MS);
   const sentMs = performance.now();
   const outcome = await call().then(
     () => 'response',
-    ({ message }) => message,
+    ({ message }: Error) => message,
   );
   const latencyMs = performance.now() - sentMs;
   return [outcome, Math.round(latencyMs), Math.round((await defragmented) - sentMs)];
@@ -100,15 +110,13 @@ async function measure(call, locked) {
 const [etcd = 'etcd'] = process.argv.slice(2);
 console.log('etcd,locked,call,outcome,latencyMs,lockedMs');
 for (const role of ['follower', 'leader']) {
-  const processes = new Processes(temporaryFolder());
-  process.once('SIGINT', () => processes.stop().then(() => process.exit(130)));
-  try {
-    const cluster = await loopbackCluster(processes, { cluster: { members: 3, leader: 'm1' } }, () => [etcd]);
-    const [leader, follower, other] = cluster.members;
+  await withCluster({ cluster: { members: 3, leader: 'm1' } }, [etcd], async (cluster) => {
+    const { members, parts } = cluster;
+    const [leader, follower, other] = [members[0]!, members[1]!, members[2]!];
     const locked = role === 'leader' ? leader : follower;
     const { version } = await locked.ask('Status');
     const delay = `inject=/^rename:delay_enter=${LOCKED_MS}ms`;
-    const strace = processes.start('strace', [
+    const strace = parts.processes.start('strace', [
       'strace',
       '-fqq',
       '-e',
@@ -122,15 +130,13 @@ for (const role of ['follower', 'leader']) {
       if (cluster.leader !== leader) {
         console.error(`the leader has changed before the call "${name}", and is moved back`);
         await until('a leader', () => cluster.leader !== undefined);
-        await cluster.leader.ask('MoveLeader', { targetID: leader.id });
+        await cluster.leader!.ask('MoveLeader', { targetID: leader.id });
       }
       const call = await prepare({ locked, other });
       await sleep(300);
       console.log([version, role, name, ...(await measure(call, locked))].join());
     }
     await signalAndWait(strace, 'SIGTERM');
-  } finally {
-    await processes.stop();
-  }
+  });
 }
 process.exit();

@@ -1,20 +1,25 @@
 // node scripts/record-apiserver.ts KUBE-APISERVER ETCD > requests.csv
 //
 // Records the reads and writes that a real API server sends to etcd during its first start, and then during a restart. The files in
-// src/model/workload/apiserver/recorded/ are written from such a table. Run `npm run build` first.
+// src/model/workload/apiserver/recorded/ are written from such a table.
 //
 // A relay between the API server and one member on 127.0.0.1 records each request. etcd's own log would drop some of them.
 
 import { once } from 'node:events';
-import { connect, createServer } from 'node:http2';
+import {
+  type ClientHttp2Session,
+  connect,
+  createServer,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'csv-stringify/sync';
 import protobuf from 'protobufjs';
 import { ControlPlane } from '../src/tools/verify/real/control-plane.ts';
-import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
-import { Processes } from '../src/tools/verify/real/processes.ts';
-import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import { withCluster } from './with-cluster.ts';
 
 /** The relay holds each call for this long, so that the times show which requests wait for each other. */
 const DELAY_MS = 40;
@@ -32,21 +37,40 @@ const { root } = protobuf.parse(`
   message Txn { Compare compare = 1; Operation success = 2; }
 `);
 
-/** @param {string} method @param {Buffer} message @returns {{ verb: string, key: string, bytes?: number }} */
-function describe(method, message) {
+/** The fields of both requests in one type; a request has only those of its method. */
+interface DecodedRequest {
+  readonly key: string;
+  readonly rangeEnd: Uint8Array;
+  readonly countOnly: boolean;
+  readonly compare: { readonly key: string; readonly modRevision: number };
+  readonly success: { readonly put: { readonly value: Uint8Array } | null };
+}
+
+interface DescribedRequest {
+  readonly verb: string;
+  readonly key: string;
+  readonly bytes?: number;
+}
+
+function decoded(name: 'Range' | 'Txn', message: Buffer): DecodedRequest {
+  const type = root.lookupType(name);
+  return type.toObject(type.decode(message), { longs: Number, defaults: true }) as DecodedRequest;
+}
+
+function describe(method: string, message: Buffer): DescribedRequest {
   if (method === 'Txn') {
-    const { compare, success } = root.lookupType('Txn').decode(message);
+    const { compare, success } = decoded('Txn', message);
     if (!success.put) return { verb: 'delete', key: compare.key };
-    const verb = Number(compare.modRevision) === 0 ? 'create' : 'update';
+    const verb = compare.modRevision === 0 ? 'create' : 'update';
     return { verb, key: compare.key, bytes: success.put.value.length };
   }
-  const { key, rangeEnd, countOnly } = root.lookupType('Range').decode(message);
+  const { key, rangeEnd, countOnly } = decoded('Range', message);
   if (countOnly) return { verb: 'count', key };
   return { verb: rangeEnd.length > 0 ? 'list' : 'get', key };
 }
 
 /** Passes one gRPC call on to the member, and its response back. */
-function forward(call, headers, member) {
+function forward(call: ServerHttp2Stream, headers: IncomingHttpHeaders, member: ClientHttp2Session): void {
   if (call.destroyed) return;
   const upstream = member.request(headers).on('error', () => call.destroy());
   let trailers = {};
@@ -64,8 +88,11 @@ function forward(call, headers, member) {
   call.pipe(upstream);
 }
 
-/** @param {(request: ReturnType<typeof describe> & { connection: number }) => void} note @returns the relay's URL */
-async function startRelay(memberUrl, note) {
+/** @param note gets each request, with the number of its connection @returns the relay's URL */
+async function startRelay(
+  memberUrl: string,
+  note: (request: DescribedRequest & { readonly connection: number }) => void,
+): Promise<string> {
   let connections = 0;
   const server = createServer().on('session', (session) => {
     const connection = ++connections;
@@ -74,34 +101,36 @@ async function startRelay(memberUrl, note) {
       call.on('error', () => {});
       await sleep(DELAY_MS);
       forward(call, headers, member);
-      const method = basename(headers[':path']);
+      const method = basename(headers[':path']!);
       if (!['Range', 'RangeStream', 'Txn'].includes(method)) return;
-      const parts = [];
-      call.on('data', (part) => parts.push(part));
+      const parts: Buffer[] = [];
+      call.on('data', (part: Buffer) => parts.push(part));
       call.on('end', () => note({ connection, ...describe(method, Buffer.concat(parts).subarray(GRPC_PREFIX_BYTES)) }));
     });
   });
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-  return `http://127.0.0.1:${server.address().port}`;
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 const [apiserver, etcd] = process.argv.slice(2).map((path) => resolve(path));
-if (etcd === undefined) {
+if (apiserver === undefined || etcd === undefined) {
   console.error('usage: node scripts/record-apiserver.ts KUBE-APISERVER ETCD, with the paths of both programs');
   process.exit(2);
 }
 
-const processes = new Processes(temporaryFolder());
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => processes.stop().then(() => process.exit(130)));
-let cluster;
-try {
-  cluster = await loopbackCluster(processes, { cluster: { members: 1 } }, () => [etcd]);
-  const rows = [['start', 'ms', 'connection', 'verb', 'key', 'bytes']];
-  let start;
-  const url = await startRelay(cluster.members[0].url, ({ connection, verb, key, bytes }) =>
+await withCluster({ cluster: { members: 1 } }, [etcd], async ({ members, parts: { processes } }) => {
+  const rows: unknown[][] = [['start', 'ms', 'connection', 'verb', 'key', 'bytes']];
+  let start: { readonly name: string; readonly atMs: number };
+  const url = await startRelay(members[0]!.url, ({ connection, verb, key, bytes }) =>
     rows.push([start.name, Date.now() - start.atMs, connection, verb, key.replace('/registry/', ''), bytes]),
   );
-  const programs = { 'kube-apiserver': apiserver, openssl: 'openssl' };
+  // Only the API server is started.
+  const programs = {
+    'kube-apiserver': apiserver,
+    'kube-controller-manager': '',
+    'kube-scheduler': '',
+    openssl: 'openssl',
+  };
   const plane = await ControlPlane.prepare({ processes, programs, etcdServers: [[url]] });
 
   for (const name of ['first', 'restart']) {
@@ -112,7 +141,4 @@ try {
     await plane.killApiserver(0);
   }
   process.stdout.write(stringify(rows));
-} finally {
-  cluster?.parts.network.close();
-  await processes.stop();
-}
+});

@@ -5,6 +5,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../src/tools/verify/real/clock.ts';
+import type { RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
+import type { TrialOutcome, TrialSetUp } from './finding.ts';
 import { call, Lease } from './gateway.ts';
 import { block, delay } from './links.ts';
 
@@ -15,7 +17,14 @@ const ONE_WAY_MS = 300;
 /** No lease expires during the trial. */
 const TTL_SEC = 600;
 
-export async function renewAtLaggingLeader({ cluster, leader: first, followers: [second, lagging], network }) {
+export async function renewAtLaggingLeader({
+  cluster,
+  leader: first,
+  follower: second,
+  followers,
+  network,
+}: TrialSetUp): Promise<TrialOutcome> {
+  const lagging = followers[1]!;
   const revoked = await new Lease(1, TTL_SEC).grant(first);
   const granted = new Lease(2, TTL_SEC);
   const resumeApplying = await stopApplying(lagging, first);
@@ -41,7 +50,7 @@ export async function renewAtLaggingLeader({ cluster, leader: first, followers: 
     revoked.renew(lagging),
   ]);
   if (result === undefined) throw new Error('the renewal failed');
-  if (result.TTL > 0) return { text: 'the new leader renews the granted lease' };
+  if (Number(result.TTL) > 0) return { text: 'the new leader renews the granted lease' };
 
   await until('a renewal of the lease that was said to be gone', () => granted.renew(lagging), POLLING);
   const ofRevoked = isRevokedRenewed ? '; it also renews a revoked lease' : '';
@@ -53,13 +62,14 @@ export async function renewAtLaggingLeader({ cluster, leader: first, followers: 
  *
  * @returns a function that cancels the backup
  */
-async function stopApplying(member, leader) {
-  const put = (through, value) => call(through, 'kv/put', { key: btoa('key'), value: btoa(value) }, PATIENCE_MS);
+async function stopApplying(member: RealMember, leader: RealMember): Promise<() => void> {
+  const put = (through: RealMember, value: string) =>
+    call(through, 'kv/put', { key: btoa('key'), value: btoa(value) }, PATIENCE_MS);
   // The backup must not fit into the buffers of gRPC and TCP.
   for (let megabytes = 0; megabytes < 30; megabytes++) await put(member, 'v'.repeat(1e6));
   const backup = await fetch(`${member.url}/v3/maintenance/snapshot`, { method: 'POST', body: '{}' });
   call(member, 'maintenance/defragment', {}, 3 * PATIENCE_MS).catch(() => {});
   await sleep(500);
   await put(leader, 'v');
-  return () => backup.body.cancel().catch(() => {});
+  return () => backup.body!.cancel().catch(() => {});
 }

@@ -4,6 +4,8 @@
 // the first 1 MiB of them, and tells the followers of all. The control writes small values instead.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
+import type { TrialOutcome, TrialSetUp } from './finding.ts';
 import { call } from './gateway.ts';
 
 /** A busy machine may take this long for a call. */
@@ -12,12 +14,18 @@ const LARGE_BYTES = 600_000;
 /** No lease expires during the trial. */
 const TTL_SEC = 600;
 
-export async function renewBehindBacklog({ cluster, leader, followers: [follower], slowDownFsync, isControl }) {
-  const { term } = leader.role;
+export async function renewBehindBacklog({
+  cluster,
+  leader,
+  follower,
+  slowDownFsync,
+  isControl,
+}: TrialSetUp): Promise<TrialOutcome> {
+  const { term } = leader.role!;
   await slowDownFsync(leader, 400);
-  const put = (member, bytes) =>
+  const put = (member: RealMember, bytes: number) =>
     call(member, 'kv/put', { key: btoa('key'), value: btoa('v'.repeat(bytes)) }, PATIENCE_MS);
-  const askAbout = (path, ID) => call(follower, `lease/${path}`, { ID }, PATIENCE_MS);
+  const askAbout = (path: string, ID: string) => call(follower, `lease/${path}`, { ID }, PATIENCE_MS);
 
   // The leader's own writes keep its disk busy, before and after the entries that matter.
   const puts = Promise.allSettled([
@@ -31,9 +39,9 @@ export async function renewBehindBacklog({ cluster, leader, followers: [follower
   await puts;
 
   if (result === undefined) throw new Error('the renewal failed');
-  if (cluster.leader?.role.term !== term) throw new Error('there was an election');
-  if (result.TTL > 0) return { text: 'the leader renews the new lease', isBug: false };
+  if (cluster.leader?.role?.term !== term) throw new Error('there was an election');
+  if (Number(result.TTL) > 0) return { text: 'the leader renews the new lease', isBug: false };
   await put(leader, 8);
   const { TTL } = await askAbout('timetolive', ID);
-  return { text: `the leader says that a new lease is gone, and later gives it ${TTL} s`, isBug: TTL > 0 };
+  return { text: `the leader says that a new lease is gone, and later gives it ${TTL} s`, isBug: Number(TTL) > 0 };
 }

@@ -1,20 +1,26 @@
 // Adds members to a real cluster, for the trials of scripts/findings.ts.
 
+import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import type { RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
 import { freePorts, signalAndWait } from '../../src/tools/verify/real/processes.ts';
-import { call } from './gateway.ts';
+import { call, type Endpoint } from './gateway.ts';
 
 /** A busy machine may take this long for a call. */
 export const CALL_MS = 20_000;
 /** etcd adds a member only after 5 s of contact with the others. */
 export const HEALTHY_MS = 5500;
 
-/**
- * `etcdctl member add --learner`.
- *
- * @returns the new member's id and URL, and functions that start and kill its process
- */
-export async function addLearner(cluster, leader, name = 'added') {
+/** A member that the scenario's cluster does not have. */
+export interface AddedMember extends Endpoint {
+  readonly name: string;
+  readonly id: string;
+  start(): void;
+  kill(): Promise<void>;
+}
+
+/** `etcdctl member add --learner`. The new member is not started. */
+export async function addLearner(cluster: RealCluster, leader: RealMember, name = 'added'): Promise<AddedMember> {
   const { processes, command } = cluster.parts;
   const [peerUrl, clientUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
   const { member, members } = await call(
@@ -34,11 +40,11 @@ export async function addLearner(cluster, leader, name = 'added') {
     `--listen-client-urls=${clientUrl}`,
     `--advertise-client-urls=${clientUrl}`,
   ];
-  let child;
+  let child: ChildProcess;
   return {
     name,
     id: member.ID,
-    url: clientUrl,
+    url: clientUrl!,
     start() {
       child = processes.start(name, [...command(name), ...flags]);
     },

@@ -5,6 +5,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../src/tools/verify/real/clock.ts';
+import type { RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
+import type { TrialOutcome, TrialSetUp } from './finding.ts';
 import { call } from './gateway.ts';
 import { delay } from './links.ts';
 
@@ -17,7 +19,13 @@ const CONNECTED_MS = 5200;
 const POLLING = { patienceMs: 8000, everyMs: 10 };
 
 /** The control follows the page's advice: it moves the leadership to the survivor before the removal. */
-export async function readAtSurvivor({ cluster, leader, followers: [survivor], network, isControl }) {
+export async function readAtSurvivor({
+  cluster,
+  leader,
+  follower: survivor,
+  network,
+  isControl,
+}: TrialSetUp): Promise<TrialOutcome> {
   for (const member of cluster.members) delay(network, member, ONE_WAY_MS);
   await call(leader, 'kv/put', { key: KEY });
   await sleep(CONNECTED_MS);
@@ -45,42 +53,44 @@ export async function readAtSurvivor({ cluster, leader, followers: [survivor], n
 /** Steady puts at one member, and linearizable reads at another. */
 class Traffic {
   /** The newest revision that a put has returned. */
-  acknowledged = 0;
+  private acknowledged = 0;
   /** For each answered read: the revision that it returned, and the one that was acknowledged before it was sent. */
-  reads = [];
+  private readonly reads: { readonly due: number; readonly returned: number }[] = [];
+  private readonly writer: NodeJS.Timeout;
+  private readonly reader: NodeJS.Timeout;
 
-  constructor({ writeAt, readAt }) {
+  constructor({ writeAt, readAt }: Readonly<Record<'writeAt' | 'readAt', RealMember>>) {
     // Calls fail while the cluster has no leader, which proves nothing.
     this.writer = setInterval(() => this.write(writeAt).catch(() => {}), WRITE_EVERY_MS);
     this.reader = setInterval(() => this.read(readAt).catch(() => {}), READ_EVERY_MS);
   }
 
-  async write(member) {
+  private async write(member: RealMember): Promise<void> {
     const { header } = await call(member, 'kv/put', { key: KEY, value: btoa('value') });
     this.acknowledged = Math.max(this.acknowledged, Number(header.revision));
   }
 
-  async read(member) {
+  private async read(member: RealMember): Promise<void> {
     const due = this.acknowledged;
     const { kvs } = await call(member, 'kv/range', { key: KEY }, POLLING.patienceMs);
-    this.reads.push({ due, returned: Number(kvs[0].mod_revision) });
+    this.reads.push({ due, returned: Number(kvs![0]!.mod_revision) });
   }
 
-  stopWriting() {
+  stopWriting(): void {
     clearInterval(this.writer);
   }
 
-  stop() {
+  stop(): void {
     this.stopWriting();
     clearInterval(this.reader);
   }
 
-  outcome() {
+  outcome(): TrialOutcome {
     const { reads, acknowledged } = this;
     if (reads.length === 0 || acknowledged === 0) throw new Error('no read or no write was answered');
     const stale = reads.filter(({ due, returned }) => returned < due);
     if (stale.length === 0) return { text: `stale linearizable reads: 0 of ${reads.length}`, isBug: false };
-    const { due, returned } = stale.at(-1);
+    const { due, returned } = stale.at(-1)!;
     const example = `one returns revision ${returned}, but was sent after revision ${due} was acknowledged`;
     return { text: `stale linearizable reads: ${stale.length} of ${reads.length}; ${example}`, isBug: true };
   }

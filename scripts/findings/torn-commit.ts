@@ -7,8 +7,10 @@ import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../src/tools/verify/real/clock.ts';
-import { call } from './gateway.ts';
-import { addLearner, CALL_MS, HEALTHY_MS } from './learners.ts';
+import type { RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.ts';
+import type { TrialOutcome, TrialSetUp } from './finding.ts';
+import { call, type Endpoint, type GatewayResponse } from './gateway.ts';
+import { type AddedMember, addLearner, CALL_MS, HEALTHY_MS } from './learners.ts';
 
 const KEY = btoa('key');
 /** The types of WAL records. Source: etcd server/storage/wal/wal.go. */
@@ -17,7 +19,17 @@ const HARD_STATE = 3;
 /** Long enough for several elections. */
 const ELECTIONS_MS = 12_000;
 
-export async function electByOutdatedVoters({ cluster, leader, followers: [torn, other], isControl }) {
+/** `start` and `end` are offsets in the file. */
+type WalRecord = Readonly<Record<'type' | 'start' | 'end', number>>;
+
+export async function electByOutdatedVoters({
+  cluster,
+  leader,
+  follower: torn,
+  followers,
+  isControl,
+}: TrialSetUp): Promise<TrialOutcome> {
+  const other = followers[1]!;
   await Promise.all([put(leader, 'old'), sleep(HEALTHY_MS)]);
 
   // Three voters grow to five while one is down.
@@ -48,13 +60,10 @@ export async function electByOutdatedVoters({ cluster, leader, followers: [torn,
   return { text, isBug: stale > 0 };
 }
 
-async function catchUpAndLosePower(member, { keepsHardState }) {
+async function catchUpAndLosePower(member: RealMember, { keepsHardState }: { keepsHardState: boolean }): Promise<void> {
   const { dataFolder } = member;
   const walFolder = join(dataFolder, 'member', 'wal');
-  const walFile = join(
-    walFolder,
-    readdirSync(walFolder).find((name) => name.endsWith('.wal')),
-  );
+  const walFile = join(walFolder, readdirSync(walFolder).find((name) => name.endsWith('.wal'))!);
   const earlierRecords = recordsOf(readFileSync(walFile)).length;
   cpSync(dataFolder, `${dataFolder}-before`, { recursive: true });
 
@@ -72,36 +81,38 @@ async function catchUpAndLosePower(member, { keepsHardState }) {
 }
 
 /** Each record has 8 bytes with its length and padding, and then a protobuf message whose first field is its type. */
-function recordsOf(wal) {
-  const records = [];
-  for (let start = 0; start < wal.length && wal.readUInt32LE(start) > 0; start = records.at(-1).end) {
-    const end = start + 8 + wal.readUInt32LE(start) + (wal[start + 7] & 7);
-    records.push({ type: wal[start + 9], start, end });
+function recordsOf(wal: Buffer): WalRecord[] {
+  const records: WalRecord[] = [];
+  for (let start = 0; start < wal.length && wal.readUInt32LE(start) > 0; start = records.at(-1)!.end) {
+    const end = start + 8 + wal.readUInt32LE(start) + (wal[start + 7]! & 7);
+    records.push({ type: wal[start + 9]!, start, end });
   }
   return records;
 }
 
-async function startLearner(cluster, leader, name) {
+async function startLearner(cluster: RealCluster, leader: RealMember, name: string): Promise<AddedMember> {
   const learner = await addLearner(cluster, leader, name);
   learner.start();
-  await until(`${name} to start`, () => call(learner, 'kv/range', { key: KEY, serializable: true }));
+  await until(`${name} to start`, () => call(learner, 'kv/range', { key: KEY, serializable: true }).then(Boolean));
   return learner;
 }
 
-async function promote(leader, learner) {
-  await until(`the promotion of ${learner.name}`, () => call(leader, 'cluster/member/promote', { ID: learner.id }));
+async function promote(leader: RealMember, learner: AddedMember): Promise<void> {
+  await until(`the promotion of ${learner.name}`, () =>
+    call(leader, 'cluster/member/promote', { ID: learner.id }).then(Boolean),
+  );
   await read(learner);
 }
 
-function put(member, value) {
+function put(member: RealMember, value: string): Promise<GatewayResponse> {
   return call(member, 'kv/put', { key: KEY, value: btoa(value) }, CALL_MS);
 }
 
-async function read(member) {
-  let response;
+async function read(member: Endpoint & { readonly name: string }): Promise<string> {
+  let response: GatewayResponse | undefined;
   await until(`a read at ${member.name}`, async () => {
     response = await call(member, 'kv/range', { key: KEY });
     return true;
   });
-  return atob(response.kvs[0].value);
+  return atob(response!.kvs![0]!.value);
 }
