@@ -4,15 +4,14 @@
 //   node scripts/measure-memory.ts etcd 20000x1000:1,4,16,16/500 150000x32:1,4
 //
 // It fills a new database on loopback. For each number of readers it restarts the member, and every reader lists all keys three
-// times over a connection of its own, in pages if there is a limit. Run `npm run build` first.
+// times over a connection of its own, in pages if there is a limit.
 import { readFileSync, statSync } from 'node:fs';
-import { connect } from 'node:http2';
+import { type ClientHttp2Session, connect } from 'node:http2';
 import { join, resolve } from 'node:path';
 import { until } from '../src/tools/verify/real/clock.ts';
+import type { RealMember } from '../src/tools/verify/real/etcd-cluster.ts';
 import { encoded } from '../src/tools/verify/real/etcd-grpc.ts';
-import { loopbackCluster } from '../src/tools/verify/real/loopback-cluster.ts';
-import { Processes } from '../src/tools/verify/real/processes.ts';
-import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import { withCluster } from './with-cluster.ts';
 
 const LISTS = 3;
 const PUTS_PER_TXN = 100;
@@ -24,7 +23,7 @@ const CLUSTER = {
 /** The maximum size of gRPC's flow-control window. */
 const WINDOW_BYTES = 2 ** 24;
 
-const [program, ...sets] = process.argv.slice(2);
+const [program = '', ...sets] = process.argv.slice(2);
 if (sets.length === 0 || !sets.every((set) => /^\d+x\d+:\d+(\/\d+)?(,\d+(\/\d+)?)*$/.test(set))) {
   console.error(
     'usage: node scripts/measure-memory.ts ETCD KEYSxBYTES:READERS[/LIMIT],... (example: etcd 20000x1000:1,4)',
@@ -33,16 +32,27 @@ if (sets.length === 0 || !sets.every((set) => /^\d+x\d+:\d+(\/\d+)?(,\d+(\/\d+)?
 }
 const etcd = program.includes('/') ? resolve(program) : program;
 
-const keyOf = (i) => `/k/${String(i).padStart(7, '0')}`;
+const keyOf = (i: number): string => `/k/${String(i).padStart(7, '0')}`;
 
-async function fill(member, keys, valueBytes) {
+interface Database {
+  readonly keys: number;
+  readonly valueBytes: number;
+}
+
+interface Load extends Database {
+  readonly readers: number;
+  /** The keys per page; 0 for no pagination. */
+  readonly limit: number;
+}
+
+async function fill(member: RealMember, { keys, valueBytes }: Database): Promise<void> {
   const value = 'v'.repeat(valueBytes);
   const step = Math.min(PUTS_PER_TXN, Math.ceil(1e6 / valueBytes));
   let next = 0;
   const write = async () => {
     while (next < keys) {
       const length = Math.min(step, keys - next);
-      const success = Array.from({ length }, () => ({ requestPut: { key: keyOf(next++), value } }));
+      const success = Array.from({ length }, () => ({ Put: { key: keyOf(next++), value } }));
       await member.ask('Txn', { success }, 60e6);
     }
   };
@@ -50,7 +60,7 @@ async function fill(member, keys, valueBytes) {
 }
 
 /** Uses plain HTTP/2, since a gRPC library would decode the response and be slower than the member. @returns the response size */
-async function range(session, request) {
+async function range(session: ClientHttp2Session, request: object): Promise<number> {
   const stream = session.request({
     ':method': 'POST',
     ':path': '/etcdserverpb.KV/Range',
@@ -68,7 +78,7 @@ async function range(session, request) {
 }
 
 /** @returns the size of one list */
-async function list(member, keys, limit) {
+async function list(member: RealMember, { keys, limit }: Load): Promise<number> {
   const session = connect(member.url, { settings: { initialWindowSize: WINDOW_BYTES }, maxSessionMemory: 1000 });
   session.on('connect', () => session.setLocalWindowSize(WINDOW_BYTES));
   let bytes = 0;
@@ -81,18 +91,19 @@ async function list(member, keys, limit) {
   return Math.round(bytes / LISTS);
 }
 
-function megabytes({ pid }, name) {
-  const [, kib] = new RegExp(`${name}:\\s*(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
-  return ((kib * 1024) / 1e6).toFixed(1);
+function megabytes({ pid }: RealMember, name: string): string {
+  const [, kib] = new RegExp(`${name}:\\s*(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))!;
+  return ((Number(kib) * 1024) / 1e6).toFixed(1);
 }
 
-async function measure(member, { keys, valueBytes, readers, limit }) {
+async function measure(member: RealMember, load: Load): Promise<(string | number | undefined)[]> {
+  const { keys, valueBytes, readers, limit } = load;
   await member.end('SIGTERM');
   member.start();
-  await until('the member to serve', () => member.ask('Range', { key: keyOf(0) }));
+  await until('the member to serve', () => member.ask('Range', { key: keyOf(0) }).then(Boolean));
   const rest = megabytes(member, 'VmRSS');
   const startMs = performance.now();
-  const [listBytes] = await Promise.all(Array.from({ length: readers }, () => list(member, keys, limit)));
+  const [listBytes] = await Promise.all(Array.from({ length: readers }, () => list(member, load)));
   const seconds = ((performance.now() - startMs) / 1000).toFixed(2);
   const { version } = await member.ask('Status');
   const file = (statSync(join(member.dataFolder, 'member/snap/db')).size / 1e6).toFixed(1);
@@ -101,20 +112,15 @@ async function measure(member, { keys, valueBytes, readers, limit }) {
 }
 
 console.log('etcd,keys,valueBytes,readers,limit,listBytes,fileMB,restMB,peakMB,fileResidentMB,seconds');
-let processes;
-process.on('SIGINT', () => processes.stop().then(() => process.exit(130)));
 for (const set of sets) {
-  const [keys, valueBytes] = set.split(/[x:]/, 2).map(Number);
-  processes = new Processes(temporaryFolder());
-  try {
-    const [member] = (await loopbackCluster(processes, { cluster: CLUSTER }, () => [etcd])).members;
-    await fill(member, keys, valueBytes);
-    for (const load of set.split(':')[1].split(',')) {
-      const [readers, limit = 0] = load.split('/').map(Number);
+  const [keys = 0, valueBytes = 0] = set.split(/[x:]/, 2).map(Number);
+  await withCluster({ cluster: CLUSTER }, [etcd], async ({ members }) => {
+    const member = members[0]!;
+    await fill(member, { keys, valueBytes });
+    for (const load of set.split(':')[1]!.split(',')) {
+      const [readers = 0, limit = 0] = load.split('/').map(Number);
       console.log((await measure(member, { keys, valueBytes, readers, limit })).join());
     }
-  } finally {
-    await processes.stop();
-  }
+  });
 }
 process.exit();
