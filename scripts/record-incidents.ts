@@ -1,7 +1,7 @@
 // node scripts/record-incidents.ts FILE.json.br ETCD... [--only NAME,...] [--parallel N]: injects faults into real clusters, and
 // saves their logs together with what was injected. test/tools/import/explain/real-incidents.test.ts checks `import --explain` against them.
 //
-// ETCD is the path of a program; 3.4 is recorded in both log formats. It needs a build, etcdctl, strace, and a Linux that lets a user
+// ETCD is the path of a program; 3.4 is recorded in both log formats. It needs etcdctl, strace, and a Linux that lets a user
 // make network namespaces. Each cluster has its own, so nothing listens on the machine's network.
 
 import { execFile, execFileSync } from 'node:child_process';
@@ -12,20 +12,50 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
-import { parseScenario } from '../src/scenario/index.ts';
-import { RealCluster } from '../src/tools/verify/real/etcd-cluster.ts';
+import { RealCluster, type RealMember } from '../src/tools/verify/real/etcd-cluster.ts';
 import { openConnection, send } from '../src/tools/verify/real/etcd-grpc.ts';
+import type { RealFaultEnv, RealInjection } from '../src/tools/verify/real/fault-env.ts';
 import { REAL_FAULTS } from '../src/tools/verify/real/faults.ts';
 import { topologyOf } from '../src/tools/verify/real/links.ts';
 import { Namespaces, UNSHARE } from '../src/tools/verify/real/namespaces.ts';
 import { Processes } from '../src/tools/verify/real/processes.ts';
 import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import { parsed } from './trial-records.ts';
 
-/**
- * Each fault is [kind, target, start, length], in seconds. The target 0 is the first leader, and the others follow it. A fault without a
- * length lasts to the end.
- */
-const INCIDENTS = {
+/** The target 0 is the first leader, and the others follow it. A fault without a length lasts to the end. */
+type PlannedFault = readonly [kind: string, target: number, startSec: number, lengthSec?: number];
+
+interface Incident {
+  readonly seconds: number;
+  readonly members?: number;
+  readonly quota?: string;
+  readonly faults: readonly PlannedFault[];
+}
+
+/** Which incident to record, and with which program and log format. */
+interface Order {
+  readonly name: string;
+  readonly etcd: string;
+  readonly version: string;
+  readonly format: string;
+}
+
+/** An entry of the saved file. */
+export interface RecordedIncident extends Omit<Order, 'etcd'> {
+  /** The times are seconds since the epoch. */
+  readonly faults: readonly {
+    readonly kind: string;
+    readonly member: string;
+    readonly fromSec: number;
+    readonly toSec?: number;
+  }[];
+  readonly atEnd: { readonly leader: string | undefined; readonly down: readonly string[] };
+  readonly members: readonly Readonly<Record<'name' | 'id' | 'host' | 'log', string>>[];
+  /** What `etcdctl endpoint status` and `health` printed at the end. */
+  readonly etcdctl: string;
+}
+
+const INCIDENTS: Readonly<Record<string, Incident>> = {
   healthy: { seconds: 10, faults: [] },
   'healthy-with-maintenance': {
     seconds: 7,
@@ -100,16 +130,16 @@ const NAMES = ['cp-a', 'cp-b', 'cp-c', 'cp-d', 'cp-e'];
 const REQUEST_EVERY_MS = 200;
 const run = promisify(execFile);
 
-/** Faults that `verify` does not support. Each returns a function that ends the fault. */
-const FURTHER_FAULTS = {
-  'slow-disk': ({ processes }, member) => {
+/** Faults that `verify` does not support. A fault that can be ended returns a function that does so. */
+const FURTHER_FAULTS: Readonly<Record<string, RealInjection>> = {
+  'slow-disk': ({ cluster }, member) => {
     const delay = `inject=fdatasync:delay_enter=${2_000_000 + Math.floor(Math.random() * 1e6)}`;
     const tracing = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fdatasync', '-e', delay];
-    const tracer = processes.start('setup', ['strace', ...tracing, '-p', `${member.pid}`]);
-    return () => tracer.kill('SIGTERM');
+    const tracer = cluster.parts.processes.start('setup', ['strace', ...tracing, '-p', `${member.pid}`]);
+    return () => void tracer.kill('SIGTERM');
   },
   remove: async ({ cluster }, member) => {
-    await etcdctl([cluster.leader], 'member', 'remove', BigInt(member.id).toString(16));
+    await etcdctl([cluster.leader!], 'member', 'remove', BigInt(member.id).toString(16));
     // Keep restarting the member, as a supervisor would.
     setInterval(() => member.start(), 3000);
   },
@@ -125,33 +155,34 @@ const FURTHER_FAULTS = {
   },
   'fill-volume': async ({ cluster }, member) => {
     await run('dd', ['if=/dev/zero', `of=${join(member.dataFolder, 'filler')}`, 'bs=1M']).catch(() => {});
-    for (let i = 0; i < 20; i++) await cluster.leader.ask('Put', { key: 'large', value: 'x'.repeat(100_000) });
+    for (let i = 0; i < 20; i++) await cluster.leader!.ask('Put', { key: 'large', value: 'x'.repeat(100_000) });
   },
 };
 
 /** @returns etcdctl's output, even if it failed */
-async function etcdctl(members, ...args) {
+async function etcdctl(members: readonly RealMember[], ...args: string[]): Promise<string> {
   const options = [`--endpoints=${members.map(({ url }) => url)}`, '--dial-timeout=1s', '--command-timeout=1s'];
-  const { stdout, stderr } = await run('etcdctl', [...options, ...args]).catch((error) => error);
+  const { stdout, stderr } = await run('etcdctl', [...options, ...args]).catch(
+    (error: Record<'stdout' | 'stderr', string>) => error,
+  );
   return `$ etcdctl ${args.join(' ')}\n${stderr}${stdout}`;
 }
 
 /** Runs inside `UNSHARE`. */
-async function record({ name, etcd, version, format }) {
-  const { seconds, faults, members = 3, quota = '2GiB' } = INCIDENTS[name];
+async function record({ name, etcd, version, format }: Order): Promise<RecordedIncident> {
+  const { seconds, faults, members = 3, quota = '2GiB' } = INCIDENTS[name]!;
   const names = NAMES.slice(0, members);
   const first = Math.floor(Math.random() * members);
   const settings = { members: names, leader: names[first], version, raft: { 'quota-backend-bytes': quota } };
-  const text = JSON.stringify({ name, cluster: settings, workload: { kind: 'idle' }, stop: { after: '1s' } });
-  const { scenario } = parseScenario(text, name);
+  const { scenario } = parsed({ name, cluster: settings, workload: { kind: 'idle' }, stop: { after: '1s' } });
   const processes = new Processes(temporaryFolder());
   // Clusters that run side by side must not stall each other's disks.
   execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', processes.folder]);
   const topology = topologyOf(scenario);
   const network = await Namespaces.open(processes, topology);
-  const targetOf = (place) => names[(first + place) % members];
+  const targetOf = (place: number) => names[(first + place) % members]!;
   const small = faults.filter(([kind]) => kind === 'fill-volume').map(([, place]) => targetOf(place));
-  const command = (member) => {
+  const command = (member: string) => {
     const folder = '$(printf "%s\\n" "$@" | sed -n "s/^--data-dir=//p")';
     const mount = small.includes(member) ? `d=${folder}; mkdir $d; mount -t tmpfs -o size=140m,mode=700 tmpfs $d;` : '';
     return ['sh', '-c', `${mount} exec "$0" "$@" --logger=${format === 'text' ? 'capnslog' : 'zap'}`, etcd];
@@ -161,23 +192,29 @@ async function record({ name, etcd, version, format }) {
   let turn = 0;
   setInterval(() => {
     const method = ++turn % 4 === 0 ? 'Range' : 'Put';
-    send(connections[turn % members], { method, message: { key: 'a', value: 'b' }, timeoutUs: 3e6 }, () => {});
+    send(connections[turn % members]!, { method, message: { key: 'a', value: 'b' }, timeoutUs: 3e6 }, () => {});
   }, REQUEST_EVERY_MS);
 
-  const scene = { cluster, topology, processes, workload: {}, cuts: new Set(), finished() {} };
+  // The logs tell what happened, so the faults' own reports are ignored.
+  const reports = { note() {}, refused() {}, partRefused() {}, finished() {}, ended() {}, async endFaults() {} };
+  const scene: Omit<RealFaultEnv, 'targets'> = { cluster, topology, workload: {}, cuts: new Set(), ...reports };
   const injected = faults.map(async ([kind, place, startSec, lengthSec]) => {
     await sleep(1000 * startSec + 300 * Math.random());
-    const member = cluster.members.find(({ name }) => name === targetOf(place));
+    const member = cluster.members.find(({ name }) => name === targetOf(place))!;
     const fault = { kind, member: member.name, fromSec: Date.now() / 1000 };
-    const end = await (FURTHER_FAULTS[kind] ?? REAL_FAULTS.get(kind))({ ...scene, targets: [member.name] }, member, {});
+    const end = await (FURTHER_FAULTS[kind] ?? REAL_FAULTS.get(kind)!)(
+      { ...scene, targets: [member.name] },
+      member,
+      {},
+    );
     if (lengthSec === undefined) return fault;
     await sleep(1000 * lengthSec);
-    await end();
+    await end?.();
     return { ...fault, toSec: Date.now() / 1000 };
   });
   const [, ...happened] = await Promise.all([sleep(1000 * seconds), ...injected]);
   const logs = processes.logs();
-  const plain = (log) =>
+  const plain = (log: string) =>
     log
       .replaceAll(etcd, 'etcd')
       .replaceAll(`${processes.folder}/${cluster.token}-`, '/var/lib/etcd/')
@@ -198,7 +235,7 @@ async function record({ name, etcd, version, format }) {
       name: member.name,
       id: BigInt(member.id).toString(16),
       host: new URL(member.url).host,
-      log: plain(logs[`${member.name}.log`]),
+      log: plain(logs[`${member.name}.log`]!),
     })),
     etcdctl: (await Promise.all(asked)).join(''),
   };
@@ -214,8 +251,12 @@ if (values.inside !== undefined) {
   process.stdout.write(recorded, () => process.exit());
 } else {
   const [file, ...programs] = positionals;
-  const orders = programs.flatMap((etcd) => {
-    const version = /Version: (\d\.\d+)/.exec(execFileSync(etcd, ['--version'], { encoding: 'utf8' }))[1];
+  if (file === undefined || programs.length === 0) {
+    console.error('usage: node scripts/record-incidents.ts FILE.json.br ETCD... [--only NAME,...] [--parallel N]');
+    process.exit(2);
+  }
+  const orders = programs.flatMap((etcd): Order[] => {
+    const version = /Version: (\d\.\d+)/.exec(execFileSync(etcd, ['--version'], { encoding: 'utf8' }))![1]!;
     return (version === '3.4' ? ['json', 'text'] : ['json']).flatMap((format) =>
       (values.only?.split(',') ?? Object.keys(INCIDENTS)).map((name) => ({
         name,
@@ -226,9 +267,9 @@ if (values.inside !== undefined) {
     );
   });
   const folder = temporaryFolder();
-  const incidents = [];
+  const incidents: RecordedIncident[] = [];
   const waiting = [...orders.entries()];
-  const work = async (_, place) => {
+  const work = async (_: unknown, place: number) => {
     // Stagger the clusters, because start-up takes most of the CPU time.
     await sleep(2000 * place);
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
@@ -238,12 +279,12 @@ if (values.inside !== undefined) {
         timeout: 90_000,
         killSignal: 'SIGKILL',
         env: { ...process.env, TMPDIR: folder },
-      };
-      await run(program, [...args, '--inside', JSON.stringify(next[1])], limits).then(
+      } as const;
+      await run(program!, [...args, '--inside', JSON.stringify(next[1])], limits).then(
         ({ stdout }) => {
           incidents[next[0]] = JSON.parse(stdout);
         },
-        ({ stderr }) => {
+        ({ stderr }: { stderr: string }) => {
           console.error(`not recorded: ${next[1].name} on ${next[1].version}\n${stderr}`);
           process.exitCode = 1;
         },

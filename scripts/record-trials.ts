@@ -3,7 +3,7 @@
 //
 // Records trials that are predicted before they are measured, in LIST.json beside the list of scenarios. `predict` stores the simulated
 // runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither overwrites stored results, so
-// after Ctrl-C the same command resumes. An inconclusive trial is only counted, and runs again next time. Run `npm run build` first.
+// after Ctrl-C the same command resumes. An inconclusive trial is only counted, and runs again next time.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -11,24 +11,32 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import { judgeValues, REPLICATIONS, ruleOf } from '../src/analysis/verify/agreement.ts';
-import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../src/analysis/verify/allowance.ts';
-import { isOfStream, seenOf, valuesOf } from '../src/analysis/verify/observed.ts';
+import {
+  type Allowance,
+  NO_ALLOWANCE,
+  overheadMsOf,
+  slowedCallers,
+  withStalls,
+} from '../src/analysis/verify/allowance.ts';
+import { isOfStream, type MetricValues, seenOf, valuesOf } from '../src/analysis/verify/observed.ts';
 import { runAndObserve, simulatedBaseline, withoutFaults } from '../src/analysis/verify/simulated.ts';
 import { isStep, judgeSteps } from '../src/analysis/verify/steps.ts';
 import { writeWhole } from '../src/cli/output/whole-file.ts';
 import { baselineOf } from '../src/run/impact/baseline.ts';
-import { InvalidScenario, parseScenario } from '../src/scenario/index.ts';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../src/scenario/index.ts';
 import { judgeTrial } from '../src/tools/verify/comparison.ts';
 import { isKubernetes } from '../src/tools/verify/feasible.ts';
 import { goProgramsOf, inspectMachine } from '../src/tools/verify/machine.ts';
 import { feasible, fittedTo } from '../src/tools/verify/plan.ts';
 import { startTrial } from '../src/tools/verify/real/start-trial.ts';
+import type { Trial } from '../src/tools/verify/real/trial.ts';
+import { type Prediction, parsed, rounded, type TrialRecord, type TrialScenario } from './trial-records.ts';
 
 const { values: options, positionals } = parseArgs({
   options: { etcd: { type: 'string' }, driver: { type: 'string' }, proxy: { type: 'string' } },
   allowPositionals: true,
 });
-const [step, list, ...names] = positionals;
+const [step = '', list, ...names] = positionals;
 if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
   console.error(
     'usage: node scripts/record-trials.ts predict|measure LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]',
@@ -39,32 +47,44 @@ if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
 /** The trial's conditions are unknown in advance, so a prediction assumes these. The measured overhead is added to its latencies later. */
 const ASSUMED = { overheadMs: 2, stallMs: 100 };
 
+/** What a command knows about a scenario that it has read without options, plug-ins or further files. */
+const WITHOUT_OPTIONS = {
+  set: [],
+  vary: [],
+  where: undefined,
+  plugIns: [],
+  described: [],
+  namedFiles: new Map(),
+  choices: SHIPPED_CHOICES,
+  invocation: undefined,
+};
+
 const file = list.replace(/yaml$/, 'json');
-const records = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
-const isWanted = ({ name }) => names.length === 0 || names.includes(name);
-const rounded = (_, value) => (typeof value === 'number' ? Number(value.toFixed(3)) : value);
-const line = ({ name, scenario, ...rest }) =>
+const records: TrialRecord[] = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
+const isWanted = ({ name }: { name: string }) => names.length === 0 || names.includes(name);
+const line = ({ name, scenario, ...rest }: TrialRecord) =>
   `${JSON.stringify({ name, scenario }).slice(0, -1)},${JSON.stringify(rest, rounded).slice(1)}`;
 const save = () => writeWhole(file, `[\n${records.map(line).join(',\n')}\n]\n`);
 
-function parsed(document, set = []) {
-  const result = parseScenario(JSON.stringify(document), document.name, { set });
-  if (!result.ok) throw new InvalidScenario(result.errors);
-  return result;
-}
+const machineFor = (scenario: ResolvedScenario) =>
+  inspectMachine({ ...options, hasKubernetes: isKubernetes(scenario) });
 
-const machineFor = (scenario) => inspectMachine({ ...options, hasKubernetes: isKubernetes(scenario) });
-
-async function predict(written) {
-  const source = { bytes: Buffer.from(JSON.stringify(written)), shownAs: written.name };
-  const possible = feasible(source, { ...parsed(written), set: [] }, { leavesOut: false, ...goProgramsOf(options) });
-  const { document } = fittedTo(machineFor(possible.scenario), possible);
+async function predict(written: TrialScenario): Promise<void> {
+  const source = { path: written.name, text: JSON.stringify(written), shownAs: written.name };
+  const possible = feasible(
+    source,
+    { ...parsed(written), ...WITHOUT_OPTIONS },
+    { leavesOut: false, ...goProgramsOf(options) },
+  );
+  const document = fittedTo(machineFor(possible.scenario), possible).document as TrialScenario;
   const { scenario } = parsed(document, slowedCallers(document, ASSUMED));
   const allowance = { ...NO_ALLOWANCE, stallMs: ASSUMED.stallMs };
   const observed = Array.from({ length: REPLICATIONS }, (_, i) => runAndObserve(scenario, i, allowance));
   const runs = observed.map((run, i) => valuesOf(run, simulatedBaseline(scenario, i, allowance)));
   // Only the outcomes of an operator's steps are judged, so one attempt is stored for each outcome of a step.
-  const attempts = observed.flatMap((run) => run.attempts).filter(({ index }) => isStep(scenario.faults[index].action));
+  const attempts = observed
+    .flatMap((run) => run.attempts ?? [])
+    .filter(({ index }) => isStep(scenario.faults[index]!.action));
   const steps = [
     ...new Map(attempts.map(({ index, outcome }) => [`${index} ${outcome}`, { index, outcome }])).values(),
   ];
@@ -78,23 +98,26 @@ async function predict(written) {
 }
 
 /** The stored runs, as the harness would have seen them. */
-function runsOf({ runs }, overhead) {
-  const added = (metric) => (metric.includes('_latency_') ? overheadMsOf(overhead, metric.split('_latency_')[0]) : 0);
+function runsOf({ runs }: Prediction, overhead: Allowance): MetricValues[] {
+  const added = (metric: string) =>
+    metric.includes('_latency_') ? overheadMsOf(overhead, metric.split('_latency_')[0]!) : 0;
   const columns = Object.entries(runs);
-  return columns[0][1].map((_, i) =>
-    Object.fromEntries(columns.flatMap(([metric, all]) => (all[i] === null ? [] : [[metric, all[i] + added(metric)]]))),
+  return columns[0]![1].map((_, i) =>
+    Object.fromEntries(
+      columns.flatMap(([metric, all]) => (all[i] === null ? [] : [[metric, all[i]! + added(metric)]])),
+    ),
   );
 }
 
 const interruption = new AbortController();
 /** Fault-free trials, shared by scenarios with the same members, network and load. */
-const quietTrials = new Map();
+const quietTrials = new Map<string, Trial | undefined>();
 
-async function measure(record) {
+async function measure(record: TrialRecord): Promise<void> {
   const { scenario } = parsed(record.scenario);
   const { etcd, driver, proxy, kubernetes, network, congestionControl } = machineFor(scenario);
   const { cluster, client, workload } = record.scenario;
-  if (etcd.version !== `${cluster.version}.${cluster.patch}`) {
+  if (etcd.version !== `${cluster?.version}.${cluster?.patch}`) {
     return console.log(`${record.name}: skipped, since it was not predicted for etcd ${etcd.version}`);
   }
   if (driver?.version !== (client?.retry ? undefined : client?.version && `${client.version}.${client.patch}`)) {
@@ -112,9 +135,11 @@ async function measure(record) {
     replication: 0,
     keepsFiles: false,
   };
-  const run = (of) => startTrial({ ...order, scenario: of }, { signal: interruption.signal, begins() {} });
+  const run = (of: ResolvedScenario) =>
+    startTrial({ ...order, scenario: of }, { signal: interruption.signal, begins() {} });
   const key = JSON.stringify([{ ...cluster, raft: 0, disk: 0 }, record.scenario.network, client, workload]);
-  const quiet = withoutFaults(scenario) && (quietTrials.get(key) ?? (await run(withoutFaults(scenario))));
+  const faultFree = withoutFaults(scenario);
+  const quiet = faultFree && (quietTrials.get(key) ?? (await run(faultFree)));
   const { trial, trouble, history } = judgeTrial(await run(scenario), quiet);
   if (trial.failures.length > 0) console.log(`${record.name}: ${trial.failures.join('; ')}`);
   if (trouble !== undefined) {
@@ -123,12 +148,13 @@ async function measure(record) {
     return save();
   }
   quietTrials.set(key, quiet);
-  const usual = quiet && withStalls(baselineOf(seenOf(quiet)), { stallMs: record.allowedStallMs });
+  const usual = quiet && withStalls(baselineOf(seenOf(quiet)), { ...NO_ALLOWANCE, stallMs: record.allowedStallMs });
   const values = valuesOf(trial, usual);
-  const verdicts = judgeValues([values], ruleOf(runsOf(record.predicted, trial.overhead)));
+  const verdicts = judgeValues([values], ruleOf(runsOf(record.predicted, { ...NO_ALLOWANCE, ...trial.overhead })));
   const score = verdicts.map(({ trials, min, max, trialsNeeded, ...kept }) => kept);
   const steps =
-    record.predicted.steps && judgeSteps(scenario, { measured: trial.attempts, simulated: record.predicted.steps });
+    record.predicted.steps &&
+    judgeSteps(scenario, { measured: trial.attempts ?? [], simulated: record.predicted.steps });
   const machine = { cores: availableParallelism(), network, congestionControl };
   Object.assign(record, {
     measuredAt: new Date().toISOString(),
@@ -150,7 +176,8 @@ async function measure(record) {
 }
 
 if (step === 'predict') {
-  for (const written of parse(readFileSync(list, 'utf8'), { merge: true }).filter(isWanted)) {
+  const scenarios: TrialScenario[] = parse(readFileSync(list, 'utf8'), { merge: true });
+  for (const written of scenarios.filter(isWanted)) {
     if (!records.some(({ name }) => name === written.name)) await predict(written);
   }
 } else {
