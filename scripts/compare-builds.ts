@@ -9,37 +9,49 @@
  * - `drills` drills one failure per scenario, and groups the measures that moved, and the all-clears that came or went.
  * - `twins` imports the repository's fixtures and everything below `--inputs`, and lists the changes to each twin and diagnosis.
  *
- * OLD and NEW are the folders of two built checkouts, from 1.1.0 on (for `winners`, from 1.2.0 on; for `headlines` and
- * `drills`, from 1.6.0 on); NEW is this one by default.
+ * OLD and NEW are the folders of two built checkouts, from 2.0.0 on; NEW is this one by default.
  * `--only network=zones` keeps the scenarios with that trait, and `--out` saves the scenarios that changed.
  * Runs are cached, so a second call simulates only what is new.
  * The exit code is 1 if anything changed.
  */
 
-import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
-import { changesBetween, reportLines } from './comparing/changes.ts';
+import type * as Assertions from '../src/analysis/judging/assertions.ts';
+import type * as Comparison from '../src/analysis/judging/comparison.ts';
+import type * as Judgement from '../src/analysis/judging/judgement.ts';
+import { UsageError } from '../src/cli/failure.ts';
+import type { RunResult } from '../src/index.ts';
+import { type Build, importModules, loadBuild } from './comparing/build.ts';
+import type { Case, CommandCase, WrittenScenario } from './comparing/case.ts';
+import { type Change, type ComparedCase, changesBetween, type Outcome, reportLines } from './comparing/changes.ts';
 import { commandLineOf } from './comparing/command-line.ts';
 import { drawScenario, FIXED_SCENARIOS } from './comparing/draw.ts';
 import { changedDrill, drawDrill, drillOutcomeOf, FIXED_DRILLS } from './comparing/drills.ts';
 import { changedHeadline, drawOverloadedSweep, drawSweep, FIXED_SWEEPS, headlineOf } from './comparing/headlines.ts';
-import { conclusionsOf, differencesBetween, fixedInputs, inputsBelow } from './comparing/twins.ts';
-import { changedWinners, drawPair, FIXED_PAIRS, winnersOf } from './comparing/winners.ts';
+import { conclusionsOf, differencesBetween, fixedInputs, type Importer, inputsBelow } from './comparing/twins.ts';
+import {
+  changedWinners,
+  type DesignPair,
+  drawPair,
+  FIXED_PAIRS,
+  type PairRuns,
+  winnersOf,
+} from './comparing/winners.ts';
 
-/** Each part has the modules that it needs from a build, and a function that prints its report and says whether anything changed. */
-const PARTS = {
-  metrics: { modules: ['analysis/judging/assertions', 'analysis/judging/judgement'], compare: compareMetrics },
-  winners: { modules: ['analysis/judging/comparison'], compare: compareWinners },
-  headlines: { modules: [], compare: compareHeadlines },
-  drills: { modules: [], compare: compareDrills },
-  twins: {
-    modules: ['tools/import/sources/files', 'tools/import/imported', 'tools/import/explain/diagnosis'],
-    compare: compareTwins,
-  },
+/** One value for each of the two builds. */
+type Both<Value> = readonly [before: Value, after: Value];
+
+/** Each part prints its report, and says whether anything changed. */
+const PARTS: Readonly<Record<string, (builds: Both<Build>) => Promise<boolean>>> = {
+  metrics: compareMetrics,
+  winners: compareWinners,
+  headlines: compareHeadlines,
+  drills: compareDrills,
+  twins: compareTwins,
 };
 
 /** The metrics that are compared by default. The others mostly repeat what these show; `--metrics .` compares all. */
@@ -69,63 +81,61 @@ const { values: options, positionals } = parseArgs({
   },
 });
 
-function refuse(problem, hint) {
-  console.error(`error: ${problem}\nhint: ${hint}`);
-  process.exit(2);
+/** Does the same work for the old build, and then for the new one. */
+async function withBoth<From, To>(
+  [before, after]: Both<From>,
+  work: (each: From) => To | Promise<To>,
+): Promise<Both<To>> {
+  return [await work(before), await work(after)];
 }
 
-/** Loads a build's library, and the modules of its command line that the selected parts need. */
-async function loadBuild(folder) {
-  const library = resolve(folder, 'dist/program/library.cjs');
-  if (!existsSync(library)) refuse(`${folder}: expected a built checkout, found no dist/program`, 'run npm ci there');
-  const build = { ...createRequire(import.meta.url)(library), folder };
-  for (const part of options.part) {
-    for (const name of PARTS[part].modules) {
-      // Up to 1.9.0, analysis/ was part of run/.
-      const file = [name, name.replace('analysis/', 'run/')]
-        .map((each) => resolve(folder, `dist/${each}.js`))
-        .find(existsSync);
-      if (file === undefined) refuse(`${folder}: expected dist/${name}.js`, `use --part to leave out ${part}`);
-      Object.assign(build, await import(pathToFileURL(file)));
-    }
-  }
-  return build;
-}
-
-function runsOf(build, scenario, replications = Number(options.replications)) {
+function runsOf(
+  { library }: Build,
+  scenario: WrittenScenario,
+  replications = Number(options.replications),
+): (RunResult & { readonly replication: number })[] {
   // Omit the assertions: the library would warn that it does not check them. `outcomeOf` checks them instead.
-  const parsed = build.parseScenario(stringify({ ...scenario, expect: undefined }));
+  const parsed = library.parseScenario(stringify({ ...scenario, expect: undefined }));
   return Array.from({ length: replications }, (_, replication) => ({
-    ...build.runScenario(parsed, { replication }).result,
+    ...library.runScenario(parsed, { replication }).result,
     replication,
   }));
 }
 
+/** A build with the functions that check assertions. */
+type JudgingBuild = Build & typeof Assertions & typeof Judgement;
+
 /** The metrics of all replications, and the exit code that `etcdsim sweep` would return for them. */
-function outcomeOf(build, scenario) {
+function outcomeOf(build: JudgingBuild, scenario: WrittenScenario): Outcome {
   try {
     const runs = runsOf(build, scenario);
-    const hasFailed = scenario.expect.some(
-      (text) => build.failedRuns(build.readAssertion(text, { failures: [] }), runs).length > 0,
-    );
+    const hasFailed = scenario.expect?.some((text) => {
+      const assertion = build.readAssertion(text, { failures: [] });
+      if ('expected' in assertion) throw new Error(`${text}: expected ${assertion.expected}`);
+      return build.failedRuns(assertion, runs).length > 0;
+    });
     const names = [...new Set(runs.flatMap(({ metrics }) => Object.keys(metrics)))].filter((name) =>
       name.match(options.metrics),
     );
     const values = Object.fromEntries(names.map((name) => [name, runs.map(({ metrics }) => metrics[name]?.value)]));
     return { exitCode: hasFailed ? 1 : 0, values };
   } catch (error) {
-    return { exitCode: error instanceof build.InvalidScenario ? 2 : 3, values: {} };
+    return { exitCode: error instanceof build.library.InvalidScenario ? 2 : 3, values: {} };
   }
 }
 
-function isSelected({ traits }) {
+function isSelected({ traits }: Case): boolean {
   return options.only.every((trait) => traits.includes(trait));
 }
 
 /** The first `count` random scenarios that `--only` selects. @param extend turns a drawn scenario into a case */
-function drawCases([oldBuild], count, extend = (drawn) => drawn) {
-  const balancers = oldBuild.balancers.map(({ name }) => name);
-  const cases = [];
+function drawCases<Extended extends Case>(
+  [oldBuild]: Both<Build>,
+  count: number,
+  extend: (drawn: Case) => Extended,
+): Extended[] {
+  const balancers = oldBuild.library.balancers.map(({ name }) => name);
+  const cases: Extended[] = [];
   for (let number = 1; cases.length < count && number <= count * MAX_DRAWS; number++) {
     const drawn = extend(drawScenario(`drawn-${options.seed}-${number}`, balancers));
     if (isSelected(drawn)) cases.push(drawn);
@@ -138,20 +148,24 @@ function drawCases([oldBuild], count, extend = (drawn) => drawn) {
  *
  * @param changesOf gives the changes of one case; undefined if the case could not run
  */
-async function compareCases(cases, noun, changesOf) {
+async function compareCases<Compared extends Case & Partial<DesignPair & CommandCase>>(
+  cases: readonly Compared[],
+  noun: string,
+  changesOf: (each: Compared) => Promise<Change[] | undefined>,
+): Promise<boolean> {
   if (cases.length === 0)
-    refuse(
+    throw new UsageError(
       `--only: no ${noun} have ${options.only.join(' and ')}`,
       'scripts/comparing/ has the traits; see also --part',
     );
-  const results = [];
+  const results: ComparedCase[] = [];
   let notRun = 0;
   for (const each of cases) {
     const { scenario, alternative, traits } = each;
     const changes = await changesOf(each);
     if (changes === undefined) notRun++;
     results.push({ name: scenario.name, traits, changes: changes ?? [] });
-    if (changes?.length > 0 && options.out !== undefined) {
+    if (changes !== undefined && changes.length > 0 && options.out !== undefined) {
       mkdirSync(options.out, { recursive: true });
       const designs = alternative ? [scenario, { ...alternative, name: `${scenario.name}-alternative` }] : [scenario];
       const comment = each.options === undefined ? '' : `# Options: ${each.options.join(' ')}\n`;
@@ -165,16 +179,24 @@ async function compareCases(cases, noun, changesOf) {
   return results.some(({ changes }) => changes.length > 0);
 }
 
-function compareMetrics(builds) {
-  const scenarios = [...FIXED_SCENARIOS.filter(isSelected), ...drawCases(builds, Number(options.count))];
-  return compareCases(scenarios, 'scenarios', ({ scenario }) => {
-    const [before, after] = builds.map((build) => outcomeOf(build, scenario));
+async function compareMetrics(builds: Both<Build>): Promise<boolean> {
+  const modules = ['analysis/judging/assertions', 'analysis/judging/judgement'];
+  const judging = await withBoth(builds, async (build) => ({
+    ...build,
+    ...(await importModules<typeof Assertions & typeof Judgement>(build, modules)),
+  }));
+  const scenarios = [
+    ...FIXED_SCENARIOS.filter(isSelected),
+    ...drawCases(builds, Number(options.count), (drawn) => drawn),
+  ];
+  return compareCases(scenarios, 'scenarios', async ({ scenario }) => {
+    const [before, after] = await withBoth(judging, (build) => outcomeOf(build, scenario));
     return before.exitCode > 1 && before.exitCode === after.exitCode ? undefined : changesBetween(before, after);
   });
 }
 
 /** The runs of both designs; undefined if the build cannot run one of them. */
-function runsOfPair(build, { scenario, alternative, replications }) {
+function runsOfPair(build: Build, { scenario, alternative, replications }: DesignPair): PairRuns | undefined {
   try {
     return { runs: runsOf(build, scenario, replications), alternativeRuns: runsOf(build, alternative, replications) };
   } catch {
@@ -182,56 +204,73 @@ function runsOfPair(build, { scenario, alternative, replications }) {
   }
 }
 
-function compareWinners(builds) {
+async function compareWinners(builds: Both<Build>): Promise<boolean> {
+  const rules = await withBoth(builds, (build) =>
+    importModules<typeof Comparison>(build, ['analysis/judging/comparison']),
+  );
   const pairs = [...FIXED_PAIRS.filter(isSelected), ...drawCases(builds, Number(options.pairs), drawPair)];
-  return compareCases(pairs, 'pairs of designs', (pair) => {
-    const [before, after] = builds.map((build) => runsOfPair(build, pair));
+  return compareCases(pairs, 'pairs of designs', async (pair) => {
+    const [before, after] = await withBoth(builds, (build) => runsOfPair(build, pair));
     if (!before && !after) return undefined;
     if (!before || !after) return [{ kind: `only the ${before ? 'old' : 'new'} build runs`, size: 1, detail: '' }];
-    return changedWinners(winnersOf(builds[0], before), winnersOf(builds[1], after), options.metrics);
+    return changedWinners(winnersOf(rules[0], before), winnersOf(rules[1], after), options.metrics);
   });
 }
 
-/**
- * Compares what a command concludes with the two builds.
- *
- * @param conclude gets the command's output, and a function that repeats the command with further options
- * @param changesOf compares two conclusions
- */
-function compareCommand(builds, { command, cases, conclude, changesOf }) {
-  const commandLines = builds.map(({ folder }) => commandLineOf(folder));
+interface CommandComparison<Conclusion> {
+  readonly command: string;
+  readonly cases: readonly CommandCase[];
+  /** Gets the command's output, and a function that repeats the command with further options. */
+  readonly conclude: (
+    text: string,
+    outputWith: (...more: string[]) => Promise<string>,
+  ) => Conclusion | Promise<Conclusion>;
+  readonly changesOf: (before: Conclusion, after: Conclusion) => Change[];
+}
+
+/** Compares what a command concludes with the two builds. */
+async function compareCommand<Conclusion>(
+  builds: Both<Build>,
+  { command, cases, conclude, changesOf }: CommandComparison<Conclusion>,
+): Promise<boolean> {
+  const commandLines = await withBoth(builds, ({ folder }) => commandLineOf(folder));
   return compareCases(cases, `${command}s`, async ({ scenario, options: own }) => {
-    const outcomes = [];
-    for (const etcdsim of commandLines) {
+    const [before, after] = await withBoth(commandLines, async (etcdsim) => {
       const { exitCode, text } = await etcdsim(command, scenario, own);
-      const outputWith = async (...more) => (await etcdsim(command, scenario, [...own, ...more])).text;
-      outcomes.push({ exitCode, conclusion: exitCode > 1 ? undefined : await conclude(text, outputWith) });
-    }
-    const [before, after] = outcomes;
+      const outputWith = async (...more: string[]) => (await etcdsim(command, scenario, [...own, ...more])).text;
+      return { exitCode, conclusion: exitCode > 1 ? undefined : await conclude(text, outputWith) };
+    });
     if (before.exitCode !== after.exitCode)
       return [{ kind: `exit code ${before.exitCode} becomes ${after.exitCode}`, size: 1, detail: '' }];
-    return before.conclusion && changesOf(before.conclusion, after.conclusion);
+    if (before.conclusion === undefined || after.conclusion === undefined) return undefined;
+    return changesOf(before.conclusion, after.conclusion);
   });
 }
 
-function compareHeadlines(builds) {
+function compareHeadlines(builds: Both<Build>): Promise<boolean> {
   const count = Number(options.sweeps);
   const overloaded = Array.from({ length: Math.ceil(count / 10) }, (_, i) => drawOverloadedSweep(i + 1));
   const cases = [...[...FIXED_SWEEPS, ...overloaded].filter(isSelected), ...drawCases(builds, count, drawSweep)];
   return compareCommand(builds, { command: 'sweep', cases, conclude: headlineOf, changesOf: changedHeadline });
 }
 
-function compareDrills(builds) {
+function compareDrills(builds: Both<Build>): Promise<boolean> {
   const cases = [...FIXED_DRILLS.filter(isSelected), ...drawCases(builds, Number(options.drills), drawDrill)];
-  const conclude = async (text, outputWith) => drillOutcomeOf({ text, json: await outputWith('--format', 'json') });
-  return compareCommand(builds, { command: 'drill', cases, conclude, changesOf: changedDrill });
+  return compareCommand(builds, {
+    command: 'drill',
+    cases,
+    conclude: async (text, outputWith) => drillOutcomeOf({ text, json: await outputWith('--format', 'json') }),
+    changesOf: changedDrill,
+  });
 }
 
-function compareTwins(builds) {
+async function compareTwins(builds: Both<Build>): Promise<boolean> {
+  const modules = ['tools/import/sources/files', 'tools/import/imported', 'tools/import/explain/diagnosis'];
+  const [before, after] = await withBoth(builds, (build) => importModules<Importer>(build, modules));
   const inputs = [...fixedInputs(), ...options.inputs.flatMap(inputsBelow)];
   let changed = 0;
   for (const input of inputs) {
-    const differences = differencesBetween(...builds.map((build) => conclusionsOf(build, input)));
+    const differences = differencesBetween(conclusionsOf(before, input), conclusionsOf(after, input));
     if (differences.length === 0) continue;
     changed++;
     console.log([input.name, ...differences].join('\n  '));
@@ -240,20 +279,40 @@ function compareTwins(builds) {
   return changed > 0;
 }
 
-const [oldFolder, newFolder = fileURLToPath(new URL('..', import.meta.url))] = positionals;
-if (oldFolder === undefined)
-  refuse('expected the folder of the earlier build', 'git worktree add ../old COMMIT && npm ci --prefix ../old');
-for (const name of ['count', 'pairs', 'sweeps', 'drills', 'replications']) {
-  if (!/^[1-9]\d*$/.test(options[name]))
-    refuse(`--${name}: expected a whole number, found ${options[name]}`, `write --${name} 10`);
+/** @throws UsageError */
+function readArguments(): Both<string> {
+  const [oldFolder, newFolder = fileURLToPath(new URL('..', import.meta.url))] = positionals;
+  if (oldFolder === undefined)
+    throw new UsageError(
+      'expected the folder of the earlier build',
+      'git worktree add ../old COMMIT && npm ci --prefix ../old',
+    );
+  for (const name of ['count', 'pairs', 'sweeps', 'drills', 'replications'] as const) {
+    if (!/^[1-9]\d*$/.test(options[name]))
+      throw new UsageError(`--${name}: expected a whole number, found ${options[name]}`, `write --${name} 10`);
+  }
+  for (const part of options.part) {
+    if (!Object.hasOwn(PARTS, part))
+      throw new UsageError(
+        `--part: expected one of ${Object.keys(PARTS).join(', ')}, found ${part}`,
+        'write --part twins',
+      );
+  }
+  for (const folder of options.inputs) {
+    if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+      throw new UsageError(
+        `--inputs: expected a folder, found ${folder}`,
+        'each file and folder in it is imported on its own',
+      );
+  }
+  return [oldFolder, newFolder];
 }
-for (const part of options.part) {
-  if (!Object.hasOwn(PARTS, part))
-    refuse(`--part: expected one of ${Object.keys(PARTS).join(', ')}, found ${part}`, 'write --part twins');
+
+try {
+  const builds = await withBoth(readArguments(), loadBuild);
+  for (const part of options.part) if (await PARTS[part]!(builds)) process.exitCode = 1;
+} catch (error) {
+  if (!(error instanceof UsageError)) throw error;
+  console.error(`error: ${error.message}\nhint: ${error.hint}`);
+  process.exitCode = 2;
 }
-for (const folder of options.inputs) {
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
-    refuse(`--inputs: expected a folder, found ${folder}`, 'each file and folder in it is imported on its own');
-}
-const builds = [await loadBuild(oldFolder), await loadBuild(newFolder)];
-for (const part of options.part) if (await PARTS[part].compare(builds)) process.exitCode = 1;

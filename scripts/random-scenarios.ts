@@ -2,11 +2,12 @@
 //
 // Draws scenarios with one or two faults for scripts/record-trials.ts. With --streams they have leases and watches, and only what
 // clientv3 can do. With --disks they have the same load, and one slow or failing disk. With --plans they are maintenance plans of two
-// to five steps instead. Run `npm run build` first.
+// to five steps instead.
 
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
-import { choicesFor } from './comparing/choices.ts';
+import type { Document } from '../src/scenario/change.ts';
+import { choicesFor, type Draw } from './comparing/choices.ts';
 import { drawPlan } from './random-plans.ts';
 
 const { values: options } = parseArgs({
@@ -23,7 +24,7 @@ const { values: options } = parseArgs({
 const AFTERMATH_SEC = 20;
 
 /** Each function draws the remaining options of a fault. A fault without `for` ends by itself. */
-const FAULTS = {
+const FAULTS: Readonly<Record<string, (draw: Draw) => Document & { readonly for?: number }>> = {
   crash: (draw) => ({ for: draw(2, 5, 10, 20) }),
   stop: (draw) => ({ for: draw(2, 5, 10) }),
   pause: (draw) => ({ for: draw(0.5, 2, 5, 10, 20) }),
@@ -44,7 +45,7 @@ const FAULTS = {
 };
 
 /** Draws puts and gets, plus leases and watches on dedicated or shared clients. All streams begin before the first fault. */
-function drawStreams(draw) {
+function drawStreams(draw: Draw): Document {
   const calls = { prefix: '/k/', keys: 10, rate: '5/s', timeout: draw('2s', '5s', '10s') };
   const count = draw(6, 12, 24);
   const leases = { count, rate: `${count / 2}/s`, arrivals: 'even', connections: draw(count, count, 3) };
@@ -70,11 +71,11 @@ function drawStreams(draw) {
 /** The faults for --streams. Other faults hardly affect leases or watches. */
 const STREAM_FAULTS = ['crash', 'stop', 'pause', 'pause', 'power-off', 'partition', 'partition', 'cut-link', 'restart'];
 
-function drawScenario(name) {
+function drawScenario(name: string): Document {
   const { draw } = choicesFor(name);
   const faults = Array.from({ length: draw(1, 2) }, (_, i) => {
     const action = draw(...(options.streams ? STREAM_FAULTS : Object.keys(FAULTS)));
-    return { at: 3 + i * draw(1, 4, 8), action, target: draw('leader', 'follower'), ...FAULTS[action](draw) };
+    return { at: 3 + i * draw(1, 4, 8), action, target: draw('leader', 'follower'), ...FAULTS[action]!(draw) };
   });
   const endSec = Math.max(...faults.map((fault) => fault.at + (fault.for ?? 5))) + AFTERMATH_SEC;
   const load = draw(
@@ -99,7 +100,7 @@ function drawScenario(name) {
 const SYNC_DELAYS = ['20ms', '50ms', '100ms', '200ms', '400ms', '700ms', '1500ms', '3s'];
 
 /** Every fifth disk fails. The others take the delays in turn, so that 20 scenarios have each delay twice. */
-function drawDiskScenario(name, index) {
+function drawDiskScenario(name: string, index: number): Document {
   const { draw } = choicesFor(name);
   const extra = SYNC_DELAYS[(index - Math.floor(index / 5)) % SYNC_DELAYS.length];
   const fault = index % 5 === 4 ? { action: 'failing-disk' } : { action: 'slow-disk', extra };
@@ -114,7 +115,7 @@ function drawDiskScenario(name, index) {
   };
 }
 
-function drawNumbered(number, index) {
+function drawNumbered(number: string, index: number): Document {
   if (options.plans) return drawPlan(`plan-${options.seed}-${number}`, index);
   if (options.disks) return drawDiskScenario(`disk-${options.seed}-${number}`, index);
   return drawScenario(`random-${options.seed}-${number}`);

@@ -5,18 +5,28 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
+import type { etcdsim } from '../../src/commands.ts';
+import type { WrittenScenario } from './case.ts';
 
-/** @param folder a built checkout @returns a function that runs `etcdsim COMMAND SCENARIO OPTIONS...`, and gives its exit code and output */
-export function commandLineOf(folder) {
+interface CommandOutput {
+  readonly exitCode: number;
+  readonly text: string;
+}
+
+/** Runs `etcdsim COMMAND SCENARIO OPTIONS...`. */
+type CommandLine = (command: string, scenario: WrittenScenario, options: readonly string[]) => Promise<CommandOutput>;
+
+/** @param folder a built checkout */
+export function commandLineOf(folder: string): CommandLine {
   const program = resolve(folder, 'dist/program');
-  const bundle = readdirSync(program).find((name) => /^commands-.*\.cjs$/.test(name));
-  const { etcdsim } = createRequire(import.meta.url)(join(program, bundle)).commands_exports;
+  const bundle = readdirSync(program).find((name) => /^commands-.*\.cjs$/.test(name))!;
+  const run: typeof etcdsim = createRequire(import.meta.url)(join(program, bundle)).commands_exports.etcdsim;
   return async (command, scenario, options) => {
     const scratch = mkdtempSync(join(tmpdir(), 'etcdsim-compare-'));
     const file = join(scratch, `${scenario.name}.yaml`);
     writeFileSync(file, stringify({ ...scenario, expect: undefined }));
     try {
-      return await captured(() => etcdsim([command, file, ...options, '--jobs', '1'], () => {}));
+      return await captured(() => run([command, file, ...options, '--jobs', '1'], () => {}));
     } finally {
       rmSync(scratch, { recursive: true });
     }
@@ -24,12 +34,12 @@ export function commandLineOf(folder) {
 }
 
 /** Collects what a command writes to stdout, and drops its messages. Tables are as wide as they need to be. */
-async function captured(command) {
-  process.env.ETCDSIM_COLUMNS = '100000';
+async function captured(command: () => Promise<number>): Promise<CommandOutput> {
+  process.env['ETCDSIM_COLUMNS'] = '100000';
   const { stdout, stderr } = process;
-  const writers = [stdout.write, stderr.write];
+  const writers = [stdout.write, stderr.write] as const;
   let text = '';
-  stdout.write = (chunk, ...rest) => {
+  stdout.write = (chunk: string | Uint8Array, ...rest: unknown[]) => {
     text += chunk;
     rest.find((each) => typeof each === 'function')?.();
     return true;

@@ -4,6 +4,34 @@
  * compare-builds.ts runs these scenarios with two builds, and test/properties/kubernetes/ checks that they recover.
  */
 
+import type { Document } from '../../src/scenario/change.ts';
+import type { Choices, Draw } from './choices.ts';
+
+interface WrittenFault extends Document {
+  readonly at: string;
+  readonly for?: string;
+}
+
+/** The workload's settings that decide how many pods it starts. */
+interface Load extends Document {
+  readonly replicas?: number;
+  readonly pods?: string;
+  readonly jobs?: string;
+}
+
+/** A scenario without `name` and `stop`. */
+interface KubernetesScenario extends Document {
+  readonly network: { readonly members: { readonly egress: { readonly delay: string } } };
+  readonly workload: Load & { nodes: number };
+  readonly faults: readonly WrittenFault[];
+}
+
+/** The faults of a scenario, and the cluster's settings that they need. */
+interface Trouble {
+  readonly cluster?: Document;
+  readonly faults: readonly WrittenFault[];
+}
+
 const MEMBERS = ['m1', 'm2', 'm3'];
 
 /** OpenShift's timers, with which a controller manager keeps its lease through most outages. */
@@ -13,7 +41,7 @@ const LONG_LEASES = {
   'leader-elect-retry-period': '26s',
 };
 
-const OUTAGES = {
+const OUTAGES: Readonly<Record<string, Document>> = {
   crash: { action: 'crash' },
   pause: { action: 'pause' },
   'power-off': { action: 'power-off' },
@@ -24,7 +52,7 @@ const OUTAGES = {
   'slow-disk': { action: 'slow-disk', extra: '4s' },
 };
 
-const LOADS = {
+const LOADS: Readonly<Record<string, (draw: Draw) => Load>> = {
   rollout: (draw) => ({
     ...draw({ deployments: 1, replicas: 40 }, { deployments: 8, replicas: 4 }, { deployments: 3, replicas: 3 }),
     'roll-out-at': draw('2s', '2s', '2s', '60s'),
@@ -39,7 +67,7 @@ const LOADS = {
 };
 
 /** A database that is full from the start, until an operator frees it. */
-function fullQuota(draw) {
+function fullQuota(draw: Draw): Trouble {
   const prefix = '/filler/';
   const repairSec = draw(4, 20, 60);
   const repairs = [
@@ -55,8 +83,8 @@ function fullQuota(draw) {
 }
 
 /** Up to three outages or replacements. The first one is injected while a rollout that began at 2 s has calls in flight. */
-function outages({ draw, trait }, offsetSec) {
-  const faults = [];
+function outages({ draw, trait }: Choices, offsetSec: number): Trouble {
+  const faults: WrittenFault[] = [];
   for (let i = 0, count = trait('faults', [0, 1, 1, 1, 2, 2, 3]); i < count; i++) {
     const kind = trait('fault', [...Object.keys(OUTAGES), 'replace-member']);
     const at = `${offsetSec + (i === 0 ? draw(1, 2.02, 2.1, 2.5, 3, 4, 6) : draw(3, 8, 25, 55))}s`;
@@ -70,16 +98,15 @@ function outages({ draw, trait }, offsetSec) {
   return { faults };
 }
 
-/** @param choices see choices.ts @returns a scenario without `name` and `stop` */
-export function drawKubernetes(choices) {
+export function drawKubernetes(choices: Choices): KubernetesScenario {
   const { draw, trait } = choices;
   const topology = trait('topology', ['stacked', 'stacked', 'external']);
-  const start = trait('start', [...Array(7).fill('steady'), 'empty', 'full-quota']);
+  const start = trait('start', [...Array<string>(7).fill('steady'), 'empty', 'full-quota']);
   // A control plane that starts on an empty etcd needs about 15 s until its nodes have joined.
   const { cluster, faults } =
     start === 'full-quota' ? fullQuota(draw) : outages(choices, start === 'empty' ? draw(0, 15) : 0);
   const version = trait('kubernetes', ['1.20', '1.34', '1.36', '1.37', '1.38']);
-  const scenario = {
+  const scenario: KubernetesScenario = {
     cluster: { leader: draw(...MEMBERS), topology, apiservers: topology === 'stacked' ? 3 : draw(1, 2), ...cluster },
     network: { members: { egress: { delay: start === 'empty' ? '1ms' : draw('0ms', '5ms', '20ms', '50ms') } } },
     workload: {
@@ -89,7 +116,7 @@ export function drawKubernetes(choices) {
       nodes: version === '1.20' ? 6 : draw(2, 3, 6),
       services: draw(false, true),
       ...(start === 'empty' ? { starts: true } : { 'lease-holders': 1 }),
-      ...LOADS[trait('load', ['rollout', 'rollout', ...Object.keys(LOADS)])](draw),
+      ...LOADS[trait('load', ['rollout', 'rollout', ...Object.keys(LOADS)])]!(draw),
       ...draw({}, {}, { jobs: '0.2/s' }),
       ...draw({}, {}, {}, { 'custom-resources': 3, 'custom-resource-updates': '1/s' }),
       ...draw({}, {}, {}, { 'load-balancer': false }),
@@ -106,8 +133,8 @@ export function drawKubernetes(choices) {
  * The nodes with which the kubelets are busy for at most half of the time. Each pod takes 12 etcd requests in a row, and a request
  * through a follower takes five one-way delays. A cluster that is overloaded without any fault could never heal.
  */
-function nodesToKeepUp({ network, workload }) {
-  const podsPerSec = Number.parseFloat(workload.pods ?? 0) + Number.parseFloat(workload.jobs ?? 0);
+function nodesToKeepUp({ network, workload }: KubernetesScenario): number {
+  const podsPerSec = Number.parseFloat(workload.pods ?? '0') + Number.parseFloat(workload.jobs ?? '0');
   const secondsPerPod = (12 * 5 * Number.parseFloat(network.members.egress.delay)) / 1000;
   return Math.ceil(2 * podsPerSec * secondsPerPod);
 }

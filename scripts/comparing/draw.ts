@@ -5,12 +5,17 @@
  * A scenario's *traits* are the choices that were drawn for it, such as `network=zones`. They describe a group of changes.
  */
 
-import { choicesFor } from './choices.ts';
+import type { Document } from '../../src/scenario/change.ts';
+import type { Case, WrittenScenario } from './case.ts';
+import { type Choices, choicesFor, type Draw } from './choices.ts';
 import { drawKubernetes } from './draw-kubernetes.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
-const NETWORKS = {
+/** Functions that each draw a part of a scenario, by the trait's value. */
+type PartTable = Readonly<Record<string, (draw: Draw) => Document>>;
+
+const NETWORKS: PartTable = {
   even: (draw) => ({ members: { egress: { delay: draw('0ms', '2ms', '15ms', '45ms') } } }),
   lossy: (draw) => ({ members: { egress: { delay: draw('5ms', '45ms'), loss: '1%' } } }),
   'far-member': (draw) => ({ hosts: { [draw(...MEMBERS)]: { egress: { delay: draw('20ms', '100ms') } } } }),
@@ -22,9 +27,12 @@ const NETWORKS = {
   },
 };
 
+/** The settings that all workloads of the family `requests` share. */
+type Calls = { readonly operations: Document; readonly 'value-size'?: string };
+
 const OPERATIONS = { writes: { put: 1 }, reads: { lget: 1 }, both: { put: 1, lget: 1 } };
 
-const WORKLOADS = {
+const WORKLOADS: Readonly<Record<string, (common: Calls) => Document>> = {
   counted: (common) => ({ kind: 'sequential', count: 150, ...common }),
   'open-loop': (common) => ({ kind: 'open-loop', rate: '12/s', ...common }),
   'closed-loop': (common) => ({ kind: 'closed-loop', clients: 3, 'think-time': '200ms', ...common }),
@@ -47,7 +55,7 @@ const WORKLOADS = {
 };
 
 /** The options that each fault needs besides its time and its target. */
-const FAULTS = {
+const FAULTS: PartTable = {
   crash: (draw) => ({ for: draw('2s', '10s') }),
   pause: (draw) => ({ for: draw('2s', '10s') }),
   partition: (draw) => ({ for: '10s', from: draw('peers', 'clients', 'all') }),
@@ -70,33 +78,31 @@ const STREAM_PACES = {
   'long-pause': { 'think-time': '20s' },
 };
 
-function drawFaults({ draw, trait }, counts) {
+function drawFaults({ draw, trait }: Pick<Choices, 'draw' | 'trait'>, counts: readonly number[]): Document[] {
   return Array.from({ length: trait('faults', counts) }, (_, i) => {
     const action = trait('fault', Object.keys(FAULTS));
-    return { at: `${6 + i * draw(1, 4, 8)}s`, action, target: draw('leader', ...MEMBERS), ...FAULTS[action](draw) };
+    return { at: `${6 + i * draw(1, 4, 8)}s`, action, target: draw('leader', ...MEMBERS), ...FAULTS[action]!(draw) };
   });
 }
 
 /** The cluster, the network, the client and an assertion, which suit any workload that calls etcd directly. */
-function drawSurroundings({ draw, trait }, balancers) {
+function drawSurroundings({ draw, trait, entry }: Choices, balancers: readonly string[]): Document {
   const isStacked = trait('topology', ['external', 'external', 'external', 'stacked']) === 'stacked';
   const namesLeader = trait('leader', ['named', 'named', 'elected']) === 'named';
   return {
     cluster: { ...(namesLeader && { leader: 'm1' }), ...(isStacked && { topology: 'stacked', apiservers: 3 }) },
-    network: NETWORKS[trait('network', Object.keys(NETWORKS))](draw),
+    network: entry('network', NETWORKS)(draw),
     client: { balancer: trait('balancer', balancers), endpoints: MEMBERS, 'request-timeout': '5s' },
     expect: [draw('errors = 0', 'wait_p99 < 1s', 'leader_changes = 0')],
   };
 }
 
-function drawStream({ trait }, operations) {
+function drawStream({ trait, entry }: Choices, operations: readonly string[]): Document {
   const operation = trait('stream', operations);
   // Watches and leases are long-lived, so they would pile up if they were created at a fixed rate.
-  const pace = ['watch', 'lease'].includes(operation)
-    ? { callers: 3 }
-    : STREAM_PACES[trait('pace', Object.keys(STREAM_PACES))];
+  const pace = ['watch', 'lease'].includes(operation) ? { callers: 3 } : entry('pace', STREAM_PACES);
   const keys = ['put', 'update', 'get', 'list'].includes(operation) && { keys: 20 };
-  return { operation, prefix: '/app/', ...keys, ...pace, ...STREAM_ENDS[trait('end', Object.keys(STREAM_ENDS))] };
+  return { operation, prefix: '/app/', ...keys, ...pace, ...entry('end', STREAM_ENDS) };
 }
 
 /** A slow but healthy etcd behind three API servers, whose health checks time out. */
@@ -110,21 +116,26 @@ export const FAR_ETCD = {
 };
 
 /** Scenarios that a release once got wrong. */
-export const FIXED_SCENARIOS = [{ scenario: FAR_ETCD, traits: ['family=fixed'] }];
+export const FIXED_SCENARIOS: readonly Case[] = [{ scenario: FAR_ETCD, traits: ['family=fixed'] }];
 
 /** A *family* is a kind of scenario. Each is drawn in proportion to its `weight`. */
-const FAMILIES = {
+interface Family {
+  readonly weight: number;
+  draw(choices: Choices, balancers: readonly string[]): Document & Pick<WrittenScenario, 'workload'>;
+}
+
+const FAMILIES: Readonly<Record<string, Family>> = {
   requests: {
     weight: 8,
     draw(choices, balancers) {
-      const { trait } = choices;
+      const { trait, entry } = choices;
       const kind = trait('workload', Object.keys(WORKLOADS));
-      const operations = OPERATIONS[trait('operations', Object.keys(OPERATIONS))];
+      const operations = entry('operations', OPERATIONS);
       // A counted workload would end before its faults.
       const faults = drawFaults(choices, kind === 'counted' ? [0] : [0, 1, 2, 2]);
       return {
         ...drawSurroundings(choices, balancers),
-        workload: WORKLOADS[kind]({ operations, 'value-size': trait('values', ['256B', '10kB']) }),
+        workload: WORKLOADS[kind]!({ operations, 'value-size': trait('values', ['256B', '10kB']) }),
         faults,
         stop: { after: faults.length > 0 || kind === 'counted' ? '45s' : '15s' },
       };
@@ -171,7 +182,7 @@ const FAMILIES = {
   'start-up': {
     weight: 1,
     draw: ({ draw, trait }) => ({
-      network: NETWORKS[trait('network', ['even', 'zones', 'far-member'])](draw),
+      network: NETWORKS[trait('network', ['even', 'zones', 'far-member'])]!(draw),
       client: { balancer: trait('balancer', ['round-robin', 'pick-leader']) },
       workload: {
         kind: 'kube-apiserver-init',
@@ -193,7 +204,7 @@ const FAMILIES = {
         client: { balancer: trait('balancer', ['round-robin', 'pick-leader']) },
         workload: isKubernetes
           ? { ...FAR_ETCD.workload, ...draw({}, { pods: '0.2/s' }) }
-          : WORKLOADS[kind]({ operations: OPERATIONS.both }),
+          : WORKLOADS[kind]!({ operations: OPERATIONS.both }),
         faults: drawFaults({ draw, trait }, [0, 0, 1]),
         stop: { after: '30s' },
         expect: isKubernetes ? [draw('user_latency_p99 < 1s', 'user_latency_p99 < 5s')] : ['wait_p99 < 2s'],
@@ -210,12 +221,12 @@ const FAMILIES = {
   },
 };
 
-const WEIGHTED_FAMILIES = Object.entries(FAMILIES).flatMap(([name, { weight }]) => Array(weight).fill(name));
+const WEIGHTED_FAMILIES = Object.entries(FAMILIES).flatMap(([name, { weight }]) => Array<string>(weight).fill(name));
 
-/** @param name seeds all random choices @returns `{ scenario, traits }` */
-export function drawScenario(name, balancers) {
+/** @param name seeds all random choices */
+export function drawScenario(name: string, balancers: readonly string[]): Case {
   const choices = choicesFor(name);
-  const family = FAMILIES[choices.trait('family', WEIGHTED_FAMILIES)];
+  const family = FAMILIES[choices.trait('family', WEIGHTED_FAMILIES)]!;
   const scenario = { name, ...family.draw(choices, balancers) };
   return { scenario, traits: [...choices.traits] };
 }

@@ -2,36 +2,38 @@
  * Compares what two builds conclude from the same sweep. A change to the rules can turn a sweep to another question, or take away its
  * advice, without moving any metric.
  *
- * A *sweep* is `{ scenario, options, traits }`, where `options` are those of `etcdsim sweep`. Its *headline* is read from the printed
- * summary and the first table: the metric, the baseline (which shows the compared axis), the winners, and the advice.
+ * A sweep's *headline* is read from the printed summary and the first table.
  */
 
-import { choicesFor } from './choices.ts';
+import type { Case, CommandCase, WrittenScenario } from './case.ts';
+import type { Change } from './changes.ts';
+import { choicesFor, type Draw } from './choices.ts';
 import { FAR_ETCD } from './draw.ts';
 
+const BALANCER_AXIS = 'client.balancer=round-robin,pick-leader';
 const DELAYS = ['0ms,5ms', '5ms,15ms,45ms', '45ms,100ms', '150ms,300ms', '100ms,500ms'];
 
 /** The value of `--vary` for each axis that can be drawn; undefined if the scenario has no such setting. */
-const AXES = {
-  balancer: () => 'client.balancer=round-robin,pick-leader',
+const AXES: Readonly<Record<string, (scenario: WrittenScenario, draw: Draw) => string | undefined>> = {
+  balancer: () => BALANCER_AXIS,
   delay: (_, draw) => `network.members.egress.delay=${draw(...DELAYS)}`,
   leader: () => 'cluster.leader=m1,m3',
   disk: () => 'cluster.disk=ssd,slow',
   timeout: () => 'cluster.raft.election-timeout=2500ms,5s',
-  rate: ({ workload }) => workload.rate && 'workload.rate=10/s,30/s',
+  rate: ({ workload }) => ('rate' in workload ? 'workload.rate=10/s,30/s' : undefined),
 };
 
 /** Makes a sweep of one or two axes from a drawn scenario. */
-export function drawSweep({ scenario, traits }) {
+export function drawSweep({ scenario, traits }: Case): CommandCase {
   const choices = choicesFor(`${scenario.name}-sweep`);
   const { draw, trait } = choices;
-  const axes = new Map();
-  for (let left = trait('axes', [1, 2]); left > 0; left--) {
+  const axes = new Map<string, string>();
+  for (let left: number = trait('axes', [1, 2]); left > 0; left--) {
     const suitable = ['balancer', 'delay', ...Object.keys(AXES)].filter(
-      (name) => !axes.has(name) && AXES[name](scenario, draw) !== undefined,
+      (name) => !axes.has(name) && AXES[name]!(scenario, draw) !== undefined,
     );
     const name = trait('axis', suitable);
-    axes.set(name, AXES[name](scenario, draw));
+    axes.set(name, AXES[name]!(scenario, draw)!);
   }
   const options = [...axes.values()].flatMap((axis) => ['--vary', axis]);
   return { scenario, options: [...options, '--replications', '3'], traits: [...traits, ...choices.traits] };
@@ -41,7 +43,7 @@ export function drawSweep({ scenario, traits }) {
  * Draws a sweep with a fault in which only one design is overloaded. A single writer needs three one-way delays for a write through
  * the leader, and 4.3 on average with round robin. Its writes are due every 3.7 delays.
  */
-export function drawOverloadedSweep(number) {
+export function drawOverloadedSweep(number: number): CommandCase {
   const name = `overloaded-${number}`;
   const { draw, trait, traits } = choicesFor(name);
   const delayMs = draw(15, 27, 45);
@@ -63,7 +65,7 @@ export function drawOverloadedSweep(number) {
     measure: ['recovery'],
     stop: { after: '40s' },
   };
-  const options = ['--vary', AXES.balancer(), '--replications', '4'];
+  const options = ['--vary', BALANCER_AXIS, '--replications', '4'];
   return { scenario, options, traits: ['family=overloaded', ...traits] };
 }
 
@@ -136,7 +138,7 @@ const PEAK = {
 };
 
 /** Sweeps whose headline was once wrong. test/explain/sweep/fixed-headlines.test.ts has the right headline of each. */
-export const FIXED_SWEEPS = [
+export const FIXED_SWEEPS: readonly CommandCase[] = [
   { scenario: WHERE_TO_LEAD, options: [] },
   { scenario: START_WITH_CRASH, options: [] },
   {
@@ -150,8 +152,24 @@ export const FIXED_SWEEPS = [
   { scenario: PEAK, options: ['--metrics', 'leader_changes'] },
 ].map((sweep) => ({ ...sweep, traits: ['family=fixed'] }));
 
+type Winner = 'design' | 'baseline' | 'none';
+
+export interface Headline {
+  readonly metric: string;
+  /** The value that the others are compared with, which shows the compared axis. */
+  readonly baseline: string;
+  /** One for each row of the first table. */
+  readonly winners: readonly Winner[];
+  readonly advice: readonly string[];
+}
+
 /** The words of a table's last column that name a winner, and whether that is the row's design or the baseline. */
-const WINNERS = { faster: 'design', better: 'design', slower: 'baseline', worse: 'baseline' };
+const WINNERS: Readonly<Record<string, Winner>> = {
+  faster: 'design',
+  better: 'design',
+  slower: 'baseline',
+  worse: 'baseline',
+};
 
 /** The first word of a row's result. */
 const RESULT = / {2}(faster|slower|better|worse|higher|lower|identical|not|too)\b/;
@@ -165,7 +183,7 @@ const ADVICE = {
 };
 
 /** Reads the headline from the output of `etcdsim sweep`. Without a table of comparisons, it has only the advice. */
-export function headlineOf(text) {
+export function headlineOf(text: string): Headline {
   const table = /^(.+), compared with (.+)\n.* result\b.*\n((?:.+\n)+)/m.exec(text);
   const [, metric = 'none', baseline = 'none', rows = ''] = table ?? [];
   // A line without a result continues the headings or the row above it.
@@ -175,14 +193,14 @@ export function headlineOf(text) {
     metric,
     baseline,
     winners: results.map((result) => WINNERS[result] ?? 'none'),
-    advice: Object.keys(ADVICE).filter((kind) => ADVICE[kind].test(words)),
+    advice: Object.entries(ADVICE).flatMap(([kind, pattern]) => (pattern.test(words) ? kind : [])),
   };
 }
 
-/** The changes (see changes.ts) between two headlines. Winners are compared only if both answer the same question. */
-export function changedHeadline(before, after) {
-  const changes = [];
-  const add = (kind, detail = '') => changes.push({ kind, size: 1, detail });
+/** The changes between two headlines. Winners are compared only if both answer the same question. */
+export function changedHeadline(before: Headline, after: Headline): Change[] {
+  const changes: Change[] = [];
+  const add = (kind: string, detail = '') => changes.push({ kind, size: 1, detail });
   if (before.baseline !== after.baseline) add('the compared axis changes', `${before.baseline} to ${after.baseline}`);
   if (before.metric !== after.metric) add('the metric changes', `${before.metric} to ${after.metric}`);
   if (changes.length === 0) {
@@ -194,7 +212,7 @@ export function changedHeadline(before, after) {
   return changes;
 }
 
-function winnerChange(from, to) {
+function winnerChange(from: Winner, to: Winner): string | undefined {
   if (from === to) return undefined;
   if (from === 'none') return 'appears';
   return to === 'none' ? 'disappears' : 'is reversed';

@@ -1,15 +1,36 @@
 /*
  * Compares which of two designs wins with two builds. A correction may move each metric only a little, and still reverse a ranking.
- *
- * A *pair of designs* is `{ scenario, alternative, traits }`: a scenario, and a copy with one setting changed.
  */
 
-import { choicesFor } from './choices.ts';
+import type * as Comparison from '../../src/analysis/judging/comparison.ts';
+import type { Case, WrittenScenario } from './case.ts';
+import type { Change } from './changes.ts';
+import { choicesFor, type Draw } from './choices.ts';
 
-const withBalancer = (scenario, balancer) => ({ ...scenario, client: { ...scenario.client, balancer } });
+/** A scenario, and a copy with one setting changed. */
+export interface DesignPair extends Case {
+  readonly alternative: WrittenScenario;
+  /** Overrides `--replications`. */
+  readonly replications?: number;
+}
+
+type Runs = Parameters<typeof Comparison.compareCells>[0];
+
+export interface PairRuns {
+  readonly runs: Runs;
+  readonly alternativeRuns: Runs;
+}
+
+/** The winning design, by metric. */
+type Winners = ReadonlyMap<string, 'the scenario' | 'the alternative'>;
+
+const withBalancer = (scenario: WrittenScenario, balancer: string): WrittenScenario => ({
+  ...scenario,
+  client: { ...scenario.client, balancer },
+});
 
 /** The ways in which an alternative can differ from its scenario. */
-const ALTERNATIVES = {
+const ALTERNATIVES: Readonly<Record<string, (scenario: WrittenScenario, draw: Draw) => WrittenScenario>> = {
   balancer(scenario, draw) {
     const others = ['round-robin', 'pick-leader', 'pick-first'].filter(
       (name) => name !== (scenario.client?.balancer ?? 'round-robin'),
@@ -24,12 +45,12 @@ const ALTERNATIVES = {
 };
 
 /** Makes a pair of designs from a drawn scenario. */
-export function drawPair({ scenario, traits }) {
+export function drawPair({ scenario, traits }: Case): DesignPair {
   const choices = choicesFor(`${scenario.name}-alternative`);
   const setting = choices.trait('alternative', ['balancer', ...Object.keys(ALTERNATIVES)]);
   return {
     scenario,
-    alternative: ALTERNATIVES[setting](scenario, choices.draw),
+    alternative: ALTERNATIVES[setting]!(scenario, choices.draw),
     traits: [...traits, ...choices.traits],
   };
 }
@@ -46,29 +67,31 @@ const BACKLOG = {
 };
 
 /** Pairs whose winner a release once got wrong, with enough replications to show that. */
-export const FIXED_PAIRS = [
+export const FIXED_PAIRS: readonly DesignPair[] = [
   { scenario: BACKLOG, alternative: withBalancer(BACKLOG, 'pick-leader'), traits: ['family=fixed'], replications: 8 },
 ];
 
 /**
  * The winner in each metric, by the rules of the build's own `compare` and `sweep`. A metric is left out if its difference is not
  * significant, or too small for users to notice.
- *
- * @returns a map from the metric's name to `the scenario` or `the alternative`
  */
-export function winnersOf({ compareCells }, { runs, alternativeRuns }) {
-  const winners = new Map();
+export function winnersOf(
+  { compareCells }: Pick<typeof Comparison, 'compareCells'>,
+  { runs, alternativeRuns }: PairRuns,
+): Winners {
+  const winners = new Map<string, 'the scenario' | 'the alternative'>();
   const metrics = new Map([...runs, ...alternativeRuns].flatMap((run) => Object.entries(run.metrics)));
   for (const [metric, { unit }] of metrics) {
-    const { winner, isMaterial } = compareCells(alternativeRuns, runs, { metric, unit }).outcome;
-    if (winner !== undefined && isMaterial) winners.set(metric, winner === 'cell' ? 'the alternative' : 'the scenario');
+    const { outcome } = compareCells(alternativeRuns, runs, { metric, unit });
+    if (outcome.kind !== 'different' || outcome.winner === undefined || !outcome.isMaterial) continue;
+    winners.set(metric, outcome.winner === 'cell' ? 'the alternative' : 'the scenario');
   }
   return winners;
 }
 
-/** One change (see changes.ts) for each metric that matches `pattern` and whose winner differs between two builds. */
-export function changedWinners(before, after, pattern) {
-  const changes = [];
+/** One change for each metric that matches `pattern` and whose winner differs between two builds. */
+export function changedWinners(before: Winners, after: Winners, pattern: string): Change[] {
+  const changes: Change[] = [];
   for (const metric of new Set([...before.keys(), ...after.keys()])) {
     const [from, to] = [before.get(metric), after.get(metric)];
     if (from === to || !metric.match(pattern)) continue;

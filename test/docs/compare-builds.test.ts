@@ -1,20 +1,14 @@
 import { expect, test } from 'vitest';
-// @ts-expect-error: a script without types
 import { changesBetween, reportLines } from '../../scripts/comparing/changes.ts';
-// @ts-expect-error: a script without types
 import { drawScenario } from '../../scripts/comparing/draw.ts';
-// @ts-expect-error: a script without types
 import { changedDrill, drillOutcomeOf } from '../../scripts/comparing/drills.ts';
-// @ts-expect-error: a script without types
 import { changedHeadline, headlineOf } from '../../scripts/comparing/headlines.ts';
-// @ts-expect-error: a script without types
-import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.ts';
-// @ts-expect-error: a script without types
+import { conclusionsOf, differencesBetween, type Importer, inputsBelow } from '../../scripts/comparing/twins.ts';
 import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.ts';
 import { compareCells } from '../../src/analysis/judging/comparison.ts';
 import { diagnose } from '../../src/tools/import/explain/diagnosis.ts';
 import { findingsIn, importCluster } from '../../src/tools/import/imported.ts';
-import { readFiles } from '../../src/tools/import/sources/files.ts';
+import { readFiles, readText } from '../../src/tools/import/sources/files.ts';
 import { invoke } from '../cli/invoke.ts';
 import { isValid } from '../properties/scenarios.ts';
 
@@ -47,7 +41,7 @@ test('the random scenarios are valid, and cover every family and every kind of s
   const drawn = Array.from({ length: 300 }, (_, i) => drawScenario(`drawn-${i}`, ['round-robin']));
   expect(drawn.filter(({ scenario }) => !isValid(scenario))).toEqual([]);
   expect(drawn.slice(0, 60).filter((each) => !isValid(drawPair(each).alternative))).toEqual([]);
-  const traits = [...new Set<string>(drawn.flatMap((each) => each.traits))];
+  const traits = [...new Set(drawn.flatMap((each) => each.traits))];
   expect(traits.filter((trait) => trait.startsWith('family='))).toHaveLength(6);
   expect(traits.filter((trait) => trait.startsWith('stream='))).toHaveLength(8);
 });
@@ -68,11 +62,11 @@ test('compare-builds reports a winner that is reversed or disappears, but not on
 });
 
 test("compare-builds reports a twin's changed settings, but not its changed comments", () => {
-  const input = inputsBelow('test/tools/import/cases').find(({ name }: { name: string }) => name.endsWith('talos'));
-  const build = { readFiles, findingsIn, diagnose, importCluster };
-  const changedBuild = {
+  const input = inputsBelow('test/tools/import/cases').find(({ name }) => name.endsWith('talos'))!;
+  const build = { readFiles, readText, findingsIn, diagnose, importCluster };
+  const changedBuild: Importer = {
     ...build,
-    importCluster: (sources: never) => ({ text: importCluster(sources).text.replaceAll('stacked', 'external') }),
+    importCluster: (sources) => ({ text: importCluster(sources).text.replaceAll('stacked', 'external') }),
   };
   expect(differencesBetween(conclusionsOf(build, input), conclusionsOf(changedBuild, input))).toEqual([
     'cluster.topology: "stacked" becomes "external"',
@@ -86,8 +80,7 @@ test('compare-builds reads the headline of a real sweep, and reports each part o
   expect(headline).toMatchObject({ metric: 'Request latency', winners: ['baseline'], advice: [] });
   expect(headline.baseline).toContain('5 ms');
 
-  const kindsAfter = (text: string) =>
-    changedHeadline(headline, headlineOf(text)).map(({ kind }: { kind: string }) => kind);
+  const kindsAfter = (text: string) => changedHeadline(headline, headlineOf(text)).map(({ kind }) => kind);
   expect(kindsAfter(stdout)).toEqual([]);
   expect(kindsAfter(stdout.replace(/result\n/, 'result  successful\ndelay  only\n'))).toEqual([]);
   expect(kindsAfter(stdout.replace(/slower$/m, 'faster'))).toEqual(['a winner is reversed']);

@@ -7,16 +7,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-// @ts-expect-error: a plain script
-import { FIXED_SWEEPS, headlineOf } from '../../../scripts/comparing/headlines.ts';
+import { FIXED_SWEEPS, type Headline, headlineOf } from '../../../scripts/comparing/headlines.ts';
 import { emptyFolder, invoke } from '../../cli/invoke.ts';
 
-interface RightHeadline {
-  readonly metric: string;
-  /** The value that the others are compared with, which shows the compared axis. */
-  readonly baseline: string;
-  /** For each row of the first table: `design`, `baseline` or `none`. */
-  readonly winners: readonly string[];
+interface RightHeadline extends Omit<Headline, 'advice'> {
   readonly says?: RegExp;
   readonly neverSays?: RegExp;
 }
@@ -57,17 +51,17 @@ const HEADLINES: Readonly<Record<string, RightHeadline>> = {
   },
 };
 
-const SWEEPS: readonly { readonly scenario: { readonly name: string }; readonly options: readonly string[] }[] =
-  FIXED_SWEEPS;
+test.each(FIXED_SWEEPS)(
+  'the sweep $scenario.name has the right metric, axis and winners',
+  async ({ scenario, options }) => {
+    const file = join(emptyFolder(), 'sweep.yaml');
+    writeFileSync(file, JSON.stringify(scenario));
+    const { stdout } = await invoke('sweep', file, ...options, '--jobs', '1');
 
-test.each(SWEEPS)('the sweep $scenario.name has the right metric, axis and winners', async ({ scenario, options }) => {
-  const file = join(emptyFolder(), 'sweep.yaml');
-  writeFileSync(file, JSON.stringify(scenario));
-  const { stdout } = await invoke('sweep', file, ...options, '--jobs', '1');
-
-  const { says, neverSays, ...headline } = HEADLINES[scenario.name]!;
-  const words = stdout.replace(/\s+/g, ' ');
-  expect(headlineOf(stdout)).toMatchObject(headline);
-  if (says !== undefined) expect(words).toMatch(says);
-  if (neverSays !== undefined) expect(words).not.toMatch(neverSays);
-});
+    const { says, neverSays, ...headline } = HEADLINES[scenario.name]!;
+    const words = stdout.replace(/\s+/g, ' ');
+    expect(headlineOf(stdout)).toMatchObject(headline);
+    if (says !== undefined) expect(words).toMatch(says);
+    if (neverSays !== undefined) expect(words).not.toMatch(neverSays);
+  },
+);

@@ -1,8 +1,6 @@
 /* Checks the laws in convergence.ts and conservation.ts, on drawn scenarios and on those that once broke a law. */
 import { describe, expect, test } from 'vitest';
-// @ts-expect-error: a script without types
 import { choicesFor } from '../../../scripts/comparing/choices.ts';
-// @ts-expect-error: a script without types
 import { drawKubernetes } from '../../../scripts/comparing/draw-kubernetes.ts';
 import { Sometimes } from '../../seeds.ts';
 import { LONG_DEADLINE_MS } from '../../set-up/deadlines.ts';
@@ -22,7 +20,7 @@ const drawn = (name: string) => drawKubernetes(choicesFor(name));
 describe('a drawn Kubernetes cluster heals and loses no work', () => {
   test.each([1, 2, 3])('in short scenario %d', (number) => {
     const scenario = drawn(`short-${number}`);
-    const faults = scenario.faults.map((fault: { for?: string }) => ({ ...fault, for: fault.for && '3s' }));
+    const faults = scenario.faults.map((fault) => ({ ...fault, ...(fault.for && { for: '3s' }) }));
     expectToHeal({ ...scenario, faults });
   });
 

@@ -6,15 +6,13 @@
  * recurs. The significance level is divided by the number of scenarios, so that chance alone breaks a law in at most 5 % of all draws.
  */
 import { expect, test } from 'vitest';
-// @ts-expect-error: a script without types
-import { choicesFor } from '../../../scripts/comparing/choices.ts';
+import { choicesFor, type Draw } from '../../../scripts/comparing/choices.ts';
 import { runScenario } from '../../../src/run/index.ts';
 import { confidenceInterval, SIGNIFICANCE_LEVEL } from '../../../src/run/statistics/statistics.ts';
 import { OPTIONS, resolved } from '../../run/scenarios.ts';
 import { LONG_DEADLINE_MS } from '../../set-up/deadlines.ts';
 import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.ts';
 
-type Draw = <Value>(...values: Value[]) => Value;
 const DEADLINE = { timeout: LONG_DEADLINE_MS * PROPERTY_TIMES };
 
 function drawn<Case>(law: string, perSeed: number, drawCase: (draw: Draw, seed: string) => Case): Case[] {
@@ -97,7 +95,7 @@ test('moving all faults by a second never turns a significant winner into the op
       const churn = draw({ pods: '0.2/s' }, { pods: '0.4/s' }, { pods: '0.2/s', replicas: 0 }, { jobs: '0.2/s' });
       const workload = { kind: 'kubernetes', nodes: draw(2, 3, 4), 'pod-lifetime': '40s', ...churn };
       const leaderFault = { action: draw('crash', 'pause'), target: 'm1', for: '4s' };
-      const faults = draw<object[]>(frozen, frozen, [leaderFault]);
+      const faults = draw(frozen, frozen, [leaderFault]);
       // The last fault ends at 15 s, and etcd's request timeout is 7 s.
       const scenario = { seed, workload, stop: { after: '25s' } };
       return { scenario, delayMs: draw(10, 20, 30), faults, atSec: draw(3, 4, 5, 6), replications: 6 };
