@@ -9,34 +9,35 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-
-const {
-  mutants,
-  describeDifference,
-  record,
-  replay,
-  shrinkSequence,
-  THEMES,
-  RealSide,
-  releaseIn,
-  search,
-  unreachedParts,
-  isExecutable,
-  Processes,
-  temporaryFolder,
-} = await import('./differential/index.ts');
+import { mutants } from '../src/checking/mutants/index.ts';
+import { isExecutable, Processes } from '../src/tools/verify/real/processes.ts';
+import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import { describeDifference, record, replay, shrinkSequence } from './differential/comparison.ts';
+import { THEMES, type Theme } from './differential/random-sequence.ts';
+import { RealSide, releaseIn } from './differential/real-side.ts';
+import { type SearchOptions, type SearchResult, search, unreachedParts } from './differential/search.ts';
 
 const PROGRESS_EVERY_STEPS = 1000;
 
-function readArguments() {
-  const names = ['etcd', 'steps', 'seed', 'themes', 'mutant', 'out'];
-  const { values } = parseArgs({ options: Object.fromEntries(names.map((name) => [name, { type: 'string' }])) });
+interface Comparison {
+  /** The file for a difference. */
+  readonly out: string | undefined;
+  readonly options: SearchOptions;
+}
+
+const isTheme = (name: string): name is Theme => THEMES.some((theme) => theme === name);
+
+function readArguments(): Comparison & { readonly etcd: string } {
+  const text = { type: 'string' } as const;
+  const { values } = parseArgs({
+    options: { etcd: text, steps: text, seed: text, themes: text, mutant: text, out: text },
+  });
   const { etcd, steps = '10000', seed = '1', out } = values;
   if (etcd === undefined || !isExecutable(etcd))
     throw new Error(`--etcd: expected the path of a program\nhint: go build -C driver/server -o ../../etcd`);
   if (!/^[1-9]\d*$/.test(steps)) throw new Error(`--steps ${steps}: expected a whole number, 1 or more`);
   const themes = values.themes?.split(',');
-  if (themes?.some((theme) => !THEMES.includes(theme)))
+  if (themes !== undefined && !themes.every(isTheme))
     throw new Error(`--themes ${values.themes}: expected some of ${THEMES.join()}`);
   const overrides = mutants.find(({ name }) => name === values.mutant)?.overrides;
   if (values.mutant !== undefined && overrides === undefined)
@@ -44,7 +45,7 @@ function readArguments() {
   return { etcd: resolve(etcd), out, options: { steps: Number(steps), seed, themes, overrides } };
 }
 
-function progressPrinter() {
+function progressPrinter(): (soFar: SearchResult) => void {
   let printedSteps = 0;
   let printedDisturbances = 0;
   return ({ steps, disturbances }) => {
@@ -57,7 +58,7 @@ function progressPrinter() {
 }
 
 /** @returns the exit code */
-async function compare(real, { out, options }) {
+async function compare(real: RealSide, { out, options }: Comparison): Promise<number> {
   const { steps, sequences, stepsByKind, disturbances, found } = await search(real, {
     ...options,
     onProgress: progressPrinter(),
@@ -83,11 +84,11 @@ async function compare(real, { out, options }) {
   return 1;
 }
 
-let real;
+let real: RealSide | undefined;
 /** Set by a signal. Resolves when the members have exited. */
-let interruption;
+let interruption: Promise<never> | undefined;
 
-function newProcesses() {
+function newProcesses(): Processes {
   // Otherwise the search would treat the killed members as a disturbance and start new ones.
   if (interruption !== undefined) throw new Error('interrupted');
   return new Processes(temporaryFolder());
@@ -98,12 +99,12 @@ try {
   const release = releaseIn(execFileSync(etcd, ['--version'], { encoding: 'utf8', timeout: 60_000 }));
   real = new RealSide({ etcd, release, newProcesses });
   const interrupt = () => {
-    interruption ??= real.close().then(() => process.exit(130));
+    interruption ??= real!.close().then(() => process.exit(130));
   };
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   process.exitCode = await compare(real, request);
-} catch ({ message }) {
-  console.error(`error: ${message}`);
+} catch (error) {
+  console.error(`error: ${error instanceof Error ? error.message : error}`);
   process.exitCode = 2;
 }
 await (interruption ?? real?.close());

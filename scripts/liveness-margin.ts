@@ -1,4 +1,4 @@
-// Measures how close unchanged etcd comes to a false alarm of liveness in `etcdsim check` on long links. Needs a build.
+// Measures how close unchanged etcd comes to a false alarm of liveness in `etcdsim check` on long links.
 //
 //   node scripts/liveness-margin.ts [--seed TEXT] [--schedules N]
 //
@@ -11,25 +11,27 @@ import { parseArgs } from 'node:util';
 import { Stream } from '../src/engine/index.ts';
 import { drawSchedule } from '../src/search/members/random-schedule.ts';
 import { runSchedule } from '../src/search/members/run.ts';
-import { hasFault } from '../src/search/members/schedule.ts';
+import { hasFault, type Schedule } from '../src/search/members/schedule.ts';
 import { LONGER_LIMIT_FACTOR } from '../src/search/slow-recovery.ts';
 
 const DELAYS_MS = [50, 90, 150, 300];
 
 /** Yields the drawn schedules that cut the power in etcd 3.5.15, which is the release of a schedule that names none. */
-function* riskySchedules(seed, delayMs) {
+function* riskySchedules(seed: string, delayMs: number): Generator<Schedule, never> {
   for (let draw = 1; ; draw++) {
     const schedule = drawSchedule(new Stream(`${seed}/${delayMs}/${draw}`), { settings: { delayMs } });
     if (schedule.settings.release === undefined && hasFault(schedule.steps, 'power-off')) yield schedule;
   }
 }
 
-function measure(delayMs, { seed, count }) {
+type Margin = Record<'violations' | 'slowRuns' | 'longestFraction', number>;
+
+function measure(delayMs: number, { seed, count }: { seed: string; count: number }): Margin {
   const result = { violations: 0, slowRuns: 0, longestFraction: 0 };
   const schedules = riskySchedules(seed, delayMs);
   for (let i = 0; i < count; i++) {
     const schedule = schedules.next().value;
-    const { violation, waits, slowWait } = runSchedule(schedule);
+    const { violation, waits = [], slowWait } = runSchedule(schedule);
     if (violation !== undefined) {
       result.violations++;
       console.error(`violated: ${violation.property}: ${violation.text}\n${JSON.stringify(schedule)}`);
@@ -42,7 +44,7 @@ function measure(delayMs, { seed, count }) {
   return result;
 }
 
-const options = { seed: { type: 'string', default: '1' }, schedules: { type: 'string', default: '300' } };
+const options = { seed: { type: 'string', default: '1' }, schedules: { type: 'string', default: '300' } } as const;
 const { seed, schedules } = parseArgs({ options }).values;
 const count = Number(schedules);
 if (!Number.isInteger(count) || count < 1) {

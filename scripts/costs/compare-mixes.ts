@@ -5,13 +5,13 @@
  *     node scripts/costs/compare-mixes.ts predict SEED    draws the mixes and simulates them
  *     node scripts/costs/compare-mixes.ts measure ETCD    runs them on real members, and resumes if it is interrupted
  *
- * It needs a build, Go and root. Each step adds to measurements/costs/mixes.json. The last one prints how often the two sides agree.
+ * It needs Go and root. Each step adds to measurements/costs/mixes.json. The last one prints how often the two sides agree.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { median } from 'd3-array';
+import { parseScenario, runScenario } from '../../src/index.ts';
 import { type TrialOutcome, trialsWith } from './cpu-trial.ts';
 import {
   BALANCERS,
@@ -24,9 +24,6 @@ import {
   scenarioOf,
   trialOf,
 } from './mixes.ts';
-
-/** The built library. Its types are those of the sources, since the type check needs no build. */
-const { parseScenario, runScenario }: typeof import('../../src/index.ts') = createRequire(import.meta.url)('etcdsim');
 
 const FILE = join(import.meta.dirname, '../../measurements/costs/mixes.json');
 
