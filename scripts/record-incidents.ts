@@ -20,6 +20,7 @@ import { topologyOf } from '../src/tools/verify/real/links.ts';
 import { Namespaces, UNSHARE } from '../src/tools/verify/real/namespaces.ts';
 import { Processes } from '../src/tools/verify/real/processes.ts';
 import { temporaryFolder } from '../src/tools/verify/real/start-trial.ts';
+import type { RecordedIncident } from './recorded-incident.ts';
 import { parsed } from './trial-records.ts';
 
 /** The target 0 is the first leader, and the others follow it. A fault without a length lasts to the end. */
@@ -38,21 +39,6 @@ interface Order {
   readonly etcd: string;
   readonly version: string;
   readonly format: string;
-}
-
-/** An entry of the saved file. */
-export interface RecordedIncident extends Omit<Order, 'etcd'> {
-  /** The times are seconds since the epoch. */
-  readonly faults: readonly {
-    readonly kind: string;
-    readonly member: string;
-    readonly fromSec: number;
-    readonly toSec?: number;
-  }[];
-  readonly atEnd: { readonly leader: string | undefined; readonly down: readonly string[] };
-  readonly members: readonly Readonly<Record<'name' | 'id' | 'host' | 'log', string>>[];
-  /** What `etcdctl endpoint status` and `health` printed at the end. */
-  readonly etcdctl: string;
 }
 
 const INCIDENTS: Readonly<Record<string, Incident>> = {

@@ -12,7 +12,7 @@ import type { Document } from '../../src/scenario/change.ts';
 import type { diagnose } from '../../src/tools/import/explain/diagnosis.ts';
 import type { findingsIn, importCluster } from '../../src/tools/import/imported.ts';
 import type { readFiles, readText } from '../../src/tools/import/sources/files.ts';
-import type { RecordedIncident } from '../record-incidents.ts';
+import type { RecordedIncident } from '../recorded-incident.ts';
 
 type Sources = ReturnType<typeof readFiles>;
 
