@@ -1,4 +1,4 @@
-/* The entry point of the bundled command-line program. */
+/* The entry point of the command-line program. Node can run it as it is, and dist/main.js runs its bundle. */
 
 import { enableCompileCache } from 'node:module';
 import { setV8Flags } from './cli/v8-flags.ts';

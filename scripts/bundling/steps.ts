@@ -9,8 +9,18 @@ const MIN_MEMORY_BYTES = 4e9;
 /** Only a step that hangs takes this long. */
 const STEP_TIMEOUT_MS = 3_600_000;
 
+export interface MachineSize {
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+interface StepResult {
+  readonly exitCode: number;
+  readonly output: string;
+}
+
 /** The cores and the memory of this machine, or of this container if its limits are lower. */
-export function machineSize() {
+export function machineSize(): MachineSize {
   return {
     cores: availableParallelism(),
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
@@ -23,7 +33,10 @@ export function machineSize() {
  *
  * @returns the exit code, and what the commands have printed
  */
-export async function runSteps(commands, { cores, memoryBytes } = machineSize()) {
+export async function runSteps(
+  commands: readonly string[],
+  { cores, memoryBytes } = machineSize(),
+): Promise<StepResult> {
   const started = cores >= 2 && memoryBytes >= MIN_MEMORY_BYTES ? commands.map(runStep) : [];
   await Promise.all(started);
   let output = '';
@@ -35,11 +48,11 @@ export async function runSteps(commands, { cores, memoryBytes } = machineSize())
   return { exitCode: 0, output };
 }
 
-async function runStep(command) {
+async function runStep(command: string): Promise<StepResult> {
   // Otherwise Vite parses every module that its configuration imports, only to warn. The page's configuration imports the whole simulator.
   const env = { ...process.env, VITE_CONFIG_NATIVE_IGNORE_WARNING: 'true' };
   const child = spawn(command, { stdio: ['ignore', 'pipe', 'pipe'], shell: true, env, timeout: STEP_TIMEOUT_MS });
-  const chunks = [];
+  const chunks: Buffer[] = [];
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => chunks.push(chunk));
   const [exitCode] = await once(child, 'close');
   return { exitCode: exitCode ?? 1, output: Buffer.concat(chunks).toString() };

@@ -9,15 +9,17 @@ import ts from 'typescript';
 
 const [ALL, SHIPPED] = ['dist/declarations', 'dist/types'];
 const ARBITRARIES = 'tools/check/arbitraries';
+const IMPORTED_SOURCE = /(?<=(?:from |import[ (])['"]\.[\w./-]+)\.ts(?=['"])/g;
 
-export function writePublicTypes() {
+export function writePublicTypes(): void {
   rmSync(SHIPPED, { recursive: true, force: true });
   // Iterating over a set also visits the items that are added during the loop.
   const reachable = new Set(['index.d.ts', `${ARBITRARIES}.d.ts`]);
   for (const file of reachable) {
     const text = readFileSync(join(ALL, file), 'utf8');
     mkdirSync(dirname(join(SHIPPED, file)), { recursive: true });
-    writeFileSync(join(SHIPPED, file), text);
+    // The sources import `.ts` files, which do not ship. Every release of TypeScript finds the declarations of a `.js` file.
+    writeFileSync(join(SHIPPED, file), text.replace(IMPORTED_SOURCE, '.js'));
     for (const { fileName } of ts.preProcessFile(text).importedFiles) {
       const imported = join(dirname(file), fileName.replace(/\.ts$/, '.d.ts'));
       if (fileName.startsWith('.') && existsSync(join(ALL, imported))) reachable.add(imported);

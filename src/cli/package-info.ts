@@ -9,10 +9,11 @@ export function version(): string {
   return (JSON.parse(text) as { version: string }).version;
 }
 
-/** The commit that was built, such as `36832d48`; undefined if it was built without its repository. */
+/** The commit that was built, such as `36832d48`; undefined if it was built without its repository, or if the sources are running. */
 export function commit(): string | undefined {
   try {
-    return readFileSync(`${PACKAGE_ROOT}dist/commit`, 'utf8') || undefined;
+    // In the bundle, this is dist/commit.
+    return readFileSync(new URL('../commit', import.meta.url), 'utf8') || undefined;
   } catch {
     return undefined;
   }

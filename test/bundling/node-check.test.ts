@@ -1,4 +1,8 @@
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import packageJson from '../../package.json' with { type: 'json' };
+import { emptyFolder } from '../empty-folder.ts';
 import { spawnSync } from '../processes.ts';
 
 /** Starts Node with another release in `process.versions`. */
@@ -24,4 +28,14 @@ test.each(['etcdsim', 'etcdsim/fast-check'])(
 
 test('a later Node is accepted', () => {
   expect(asRelease('100.0.0', 'dist/main.js', '--version').status).toBe(0);
+});
+
+test('with an older Node, npm ci names the release that it needs before it installs anything', { tags: 'long' }, () => {
+  const cwd = emptyFolder();
+  copyFileSync('package.json', join(cwd, 'package.json'));
+  const pretend = "data:text/javascript,Object.defineProperty(process,'version',{value:'v24.11.0'})";
+  const env = { ...process.env, NODE_OPTIONS: `--import=${pretend}` };
+  const { status, stderr } = spawnSync('npm', ['ci'], { cwd, env, encoding: 'utf8' });
+  expect(status).toBe(1);
+  expect(stderr).toMatch(new RegExp(`EBADDEVENGINES.*"${packageJson.engines.node}".*v24\\.11\\.0`));
 });

@@ -1,12 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-// @ts-expect-error: a script without types
-import { machineSize, runSteps } from '../../scripts/bundling/steps.ts';
+import { type MachineSize, machineSize, runSteps } from '../../scripts/bundling/steps.ts';
 import { emptyFolder } from '../empty-folder.ts';
 
 /** Runs two steps that both fail with the same error. @returns the result, and how many of the steps were started */
-async function failTwice(machine: object) {
+async function failTwice(machine: MachineSize) {
   const [script, log] = ['step.cjs', 'started'].map((name) => join(emptyFolder(), name)) as [string, string];
   const source = `require('fs').appendFileSync(${JSON.stringify(log)}, '.'); console.error('syntax error'); process.exitCode = 7;`;
   writeFileSync(script, source);

@@ -13,12 +13,12 @@ declare const IS_BUNDLED: true | undefined;
 
 let cachedProgramFingerprint: string | undefined;
 
-/** Identifies the build by the files that this code runs from: the bundle, the single modules in dist/, or src/. */
+/** Identifies the build by the files that this code runs from: the bundle, or src/. */
 export function programFingerprint(): string {
   const root = fileURLToPath(new URL('../../', import.meta.url));
   cachedProgramFingerprint ??=
     typeof IS_BUNDLED === 'undefined'
-      ? folderFingerprint(root, /(?<!\.d)\.(?:js|ts|json)$/, { recursive: true })
+      ? folderFingerprint(root, /(?<!\.d)\.(?:ts|json)$/, { recursive: true })
       : folderFingerprint(join(root, 'program'), /\.cjs$/);
   return cachedProgramFingerprint;
 }

@@ -6,16 +6,19 @@
  * and is left to Node. A *fingerprint* is the hash of a file.
  */
 
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
 import { foreignModule, type LoadMethod, type ModuleFile, readModule, sharedModule } from './module-file.ts';
 
 const DIST = fileURLToPath(new URL('../../../../dist/', import.meta.url));
-/** A plug-in that imports `etcdsim` gets the library of this program, whether or not its folder has such a package. */
-const LIBRARY = join(DIST, 'program', 'library.cjs');
+/**
+ * A plug-in that imports `etcdsim` gets the library of the running code, whether or not its folder has such a package. In the bundle,
+ * this URL names the bundled library.
+ */
+const LIBRARY = fileURLToPath(new URL('../../../index.ts', import.meta.url));
 
 const IMPORT_CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons']);
 
@@ -37,7 +40,7 @@ export class ModuleGraph {
 
   at(path: string): ModuleFile {
     const real = realpathSync(path);
-    return this.once(real, () => (real.startsWith(DIST) ? sharedModule(real) : readModule(real)));
+    return this.once(real, () => (real === LIBRARY || real.startsWith(DIST) ? sharedModule(real) : readModule(real)));
   }
 
   /** @throws Node's error if there is no such module */
@@ -85,7 +88,7 @@ export class ModuleGraph {
   }
 
   private find(from: string, method: LoadMethod, specifier: string): ModuleFile {
-    if (specifier === 'etcdsim' && existsSync(LIBRARY)) return this.at(LIBRARY);
+    if (specifier === 'etcdsim') return this.at(LIBRARY);
     if (isBuiltin(specifier)) return this.once(specifier, () => sharedModule(specifier.replace(/^(node:)?/, 'node:')));
     if (method === 'require') return this.at(createRequire(from).resolve(specifier));
     const url = moduleResolve(specifier, pathToFileURL(from), IMPORT_CONDITIONS);

@@ -9,8 +9,8 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
-import { PACKAGE_ROOT } from '../../../cli/package-info.ts';
 import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/statistics/statistics.ts';
 import { average, exactly } from '../results.ts';
 import type { Cell, Runs } from '../runs.ts';
@@ -45,7 +45,7 @@ const SERIALIZABLE_RATE = '10/s';
 function runImport(sources: readonly string[]) {
   const { stdout, stderr, status } = spawnSync(
     process.execPath,
-    [join(PACKAGE_ROOT, 'dist/main.js'), 'import', ...sources],
+    [fileURLToPath(new URL('../../../program.ts', import.meta.url)), 'import', ...sources],
     { encoding: 'utf8' },
   );
   if (status !== 0) throw new Error(`etcdsim import cannot read ${sources.join(' ')}: ${stderr}`);
