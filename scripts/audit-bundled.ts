@@ -13,11 +13,24 @@ import { text } from 'node:stream/consumers';
 const NOTICES = ['../dist/program/licenses.md', '../dist/playground/index.html'];
 const TITLE = /(?:^## |<summary>)(\S+) \d+\.\d+\.\d+/gm;
 
-const read = (path) => readFileSync(new URL(path, import.meta.url), 'utf8');
-const shipped = new Set(Object.keys(JSON.parse(read('../package.json')).dependencies));
-for (const path of NOTICES) for (const [, name] of read(path).matchAll(TITLE)) shipped.add(name);
+/** What `npm audit --json` prints. If it fails, it prints only a message. */
+interface AuditReport {
+  readonly vulnerabilities?: Readonly<Record<string, Vulnerability>>;
+  readonly message?: string;
+}
 
-const { vulnerabilities, message } = JSON.parse((await text(process.stdin)) || '{}');
+interface Vulnerability {
+  readonly name: string;
+  readonly severity: string;
+  /** Advisories, and the names of vulnerable dependencies. */
+  readonly via: readonly ({ readonly url: string } | string)[];
+}
+
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
+const shipped = new Set(Object.keys(JSON.parse(read('../package.json')).dependencies));
+for (const path of NOTICES) for (const [, name] of read(path).matchAll(TITLE)) shipped.add(name!);
+
+const { vulnerabilities, message }: AuditReport = JSON.parse((await text(process.stdin)) || '{}');
 if (vulnerabilities === undefined) {
   console.error(`error: expected the report of npm audit --json, found ${message ?? 'none'}`);
   process.exit(2);
@@ -25,8 +38,8 @@ if (vulnerabilities === undefined) {
 
 const affected = Object.values(vulnerabilities).filter(({ name }) => shipped.has(name));
 for (const { name, severity, via } of affected) {
-  // An entry of `via` is an advisory, or the name of a vulnerable dependency.
-  console.log(`${name} (${severity}): ${via.map((each) => each.url ?? `through ${each}`).join(', ')}`);
+  const causes = via.map((each) => (typeof each === 'string' ? `through ${each}` : each.url));
+  console.log(`${name} (${severity}): ${causes.join(', ')}`);
 }
 console.log(`${affected.length} of ${shipped.size} shipped libraries have a known vulnerability`);
 process.exitCode = affected.length > 0 ? 1 : 0;

@@ -11,9 +11,11 @@ const GOLDEN = new URL('../test/golden/hello.json', import.meta.url);
 const PLUG_IN = fileURLToPath(new URL('../examples/applied-order-invariant.js', import.meta.url));
 
 /** The result of `run hello` in the format of its golden file, which omits the manifest. */
-function hello(...options) {
+function hello(...options: readonly string[]): string {
   const args = [MAIN, 'run', 'hello', '--no-cache', '--format', 'json', ...options];
-  const { manifest: _, ...result } = JSON.parse(execFileSync(process.execPath, args, { timeout: 120_000 }));
+  const { manifest: _, ...result } = JSON.parse(
+    execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 120_000 }),
+  );
   return recordPerLine(result);
 }
 
