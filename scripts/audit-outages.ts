@@ -3,10 +3,14 @@
 // Scores the gate `no_writes < LIMIT` against a hidden probe, on drawn scenarios; see audit/README.md. The exit code is 1 if an open
 // loop of at least five writes per second gets a wrong answer.
 
-import { resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { importTypeScript } from './import-typescript.mjs';
+import type * as Running from '../src/run/index.ts';
+import type * as Tracking from '../src/run/measuring/request-tracker.ts';
+import type * as Scenarios from '../src/scenario/index.ts';
+import { moduleOf } from './audit/checkout.ts';
+import { drawOutageCase } from './audit/draw-outages.ts';
+import { findingsOf, runWithProbe, type Simulation, writesOften } from './audit/write-probe.ts';
 
 const { values: options } = parseArgs({
   options: {
@@ -16,13 +20,10 @@ const { values: options } = parseArgs({
     checkout: { type: 'string', default: fileURLToPath(new URL('..', import.meta.url)) },
   },
 });
-const { drawOutageCase } = await importTypeScript('audit/draw-outages.ts');
-const { findingsOf, runWithProbe, writesOften } = await importTypeScript('audit/write-probe.ts');
-const load = (file) => import(pathToFileURL(resolve(options.checkout, 'dist', file)).href);
-const simulation = {
-  ...(await load('scenario/index.js')),
-  ...(await load('run/index.js')),
-  ...(await load('run/measuring/request-tracker.js')),
+const simulation: Simulation = {
+  parseScenario: moduleOf<typeof Scenarios>(options.checkout, 'scenario/index').parseScenario,
+  runScenario: moduleOf<typeof Running>(options.checkout, 'run/index').runScenario,
+  RequestTracker: moduleOf<typeof Tracking>(options.checkout, 'run/measuring/request-tracker').RequestTracker,
 };
 
 const runs = {

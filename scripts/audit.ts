@@ -3,9 +3,10 @@
 // Checks each printed sentence of drawn scenarios against their runs; see audit/README.md. The exit code is 1 if a sentence is false,
 // or has no rule.
 
-import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { FAMILIES, type Family, failedSentences } from './audit/audit.ts';
+import { loadBuild } from './audit/build.ts';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -18,19 +19,19 @@ const { values: options, positionals } = parseArgs({
   },
 });
 Object.assign(process.env, { ETCDSIM_CACHE: 'off', ETCDSIM_COLUMNS: '100000', NO_COLOR: '1' });
-const { FAMILIES, failedSentences } = await import('./audit/audit.ts');
-const { loadBuild } = await import('./audit/build.ts');
-const families = positionals.length > 0 ? positionals : Object.keys(FAMILIES);
-const unknown = families.find((family) => !(family in FAMILIES));
+const isFamily = (name: string): name is Family => Object.hasOwn(FAMILIES, name);
+const families = (positionals.length > 0 ? positionals : Object.keys(FAMILIES)).filter(isFamily);
+const unknown = positionals.find((name) => !isFamily(name));
 if (unknown !== undefined) {
   console.error(`error: no family "${unknown}"\nhint: choose from ${Object.keys(FAMILIES).join(', ')}`);
   process.exit(2);
 }
-const build = await loadBuild(resolve(options.checkout, 'dist'), (url) => import(url));
+const build = loadBuild(options.checkout);
 
-const tally = {};
+const noCounts = () => ({ outputs: 0, 'with a false sentence': 0, true: 0, imprecise: 0, false: 0, unchecked: 0 });
+const tally: Record<string, ReturnType<typeof noCounts>> = {};
 for (const family of families) {
-  const counts = { outputs: 0, 'with a false sentence': 0, true: 0, imprecise: 0, false: 0, unchecked: 0 };
+  const counts = noCounts();
   for (let i = 0; i < Number(options.count); i++) {
     const name = `${options.seed}-${Number(options.from) + i}`;
     const audit = await FAMILIES[family](build, name);

@@ -1,7 +1,6 @@
 /* Checks each printed sentence of some scenarios against their runs. scripts/audit/README.md describes the method. */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { range } from 'd3-array';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Audit, auditDrills, auditVerdict, FAMILIES, failedSentences } from '../scripts/audit/audit.ts';
@@ -10,8 +9,8 @@ import { drawDrills } from '../scripts/audit/draw.ts';
 import { PLANTED } from '../scripts/audit/planted.ts';
 
 let build: Build;
-beforeAll(async () => {
-  build = await loadBuild(resolve('dist'), (url) => import(/* @vite-ignore */ url));
+beforeAll(() => {
+  build = loadBuild('.');
 });
 
 function expectTrue(audit: Audit): string {
@@ -151,5 +150,5 @@ test('the auditor imports none of the code that judges or words a run', () => {
 });
 
 test.each(PLANTED)('the mistake "%s" can still be planted', (_mistake, _family, file, right) => {
-  expect(readFileSync(`dist/${file}`, 'utf8')).toContain(right);
+  expect(readFileSync(`src/${file}`, 'utf8')).toContain(right);
 });

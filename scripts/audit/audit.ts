@@ -141,6 +141,8 @@ export const FAMILIES = {
   comparisons: (build, name) => auditComparison(build, drawComparison(name)),
 } satisfies Readonly<Record<string, (build: Build, name: string) => Promise<Audit>>>;
 
+export type Family = keyof typeof FAMILIES;
+
 export function failedSentences({ sentences }: Audit): readonly AuditedSentence[] {
   return sentences.filter(({ result }) => result === 'false' || result === 'unchecked');
 }

@@ -3,13 +3,12 @@
  * the simulator. The build can be that of another checkout, such as the last release.
  */
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type * as Commands from '../../src/commands.ts';
 import type * as Library from '../../src/library.ts';
 import type * as Tracking from '../../src/run/measuring/request-tracker.ts';
 import type * as Running from '../../src/run/run.ts';
 import type * as Timers from '../../src/run/timer-phase.ts';
+import { moduleOf } from './checkout.ts';
 import type { Evidence, Request } from './evidence.ts';
 
 export type Settings = Library.Scenario['settings'];
@@ -33,18 +32,14 @@ export interface Build {
   print(...args: readonly string[]): Promise<string>;
 }
 
-/** Node itself has to load the modules. Vite, which loads this file, would transform them and make them slow. */
-export type Importer = (url: string) => Promise<unknown>;
-
-/** @param dist the folder `dist` of a built checkout */
-export async function loadBuild(dist: string, importer: Importer): Promise<Build> {
-  const load = <Module>(file: string) => importer(pathToFileURL(join(dist, file)).href) as Promise<Module>;
-  const { parseScenario, explainRun } = await load<typeof Library>('library.js');
-  const { etcdsim } = await load<typeof Commands>('commands.js');
-  const { withOnlyFaults } = await load<typeof Timers>('run/timer-phase.js');
+/** @param checkout the root folder of a checkout */
+export function loadBuild(checkout: string): Build {
+  const { parseScenario, explainRun } = moduleOf<typeof Library>(checkout, 'library');
+  const { etcdsim } = moduleOf<typeof Commands>(checkout, 'commands');
+  const { withOnlyFaults } = moduleOf<typeof Timers>(checkout, 'run/timer-phase');
   const simulator = {
-    ...(await load<typeof Running>('run/run.js')),
-    ...(await load<typeof Tracking>('run/measuring/request-tracker.js')),
+    ...moduleOf<typeof Running>(checkout, 'run/run'),
+    ...moduleOf<typeof Tracking>(checkout, 'run/measuring/request-tracker'),
   };
 
   return {
