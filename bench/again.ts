@@ -3,10 +3,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Round, Settings } from './benchmark.ts';
 import { runCommand } from './command.ts';
 import { seconds } from './figures.ts';
 
-const sweep = (delays) => [
+const sweep = (delays: string): string[] => [
   ...['sweep', 'thesis-init-time', '--replications', '10'],
   ...['--vary', `network.members.egress.delay=${delays}`],
 ];
@@ -24,7 +25,7 @@ const COMMANDS = {
 
 export const rounds = 3;
 
-export function prepare({ dist }) {
+export function prepare({ dist }: Settings): Round {
   return async () => {
     const cache = mkdtempSync(join(tmpdir(), 'etcdsim-bench-'));
     try {

@@ -1,5 +1,6 @@
 // Whole commands, as users type them: without the cache, and on all cores.
 
+import type { Round, Settings } from './benchmark.ts';
 import { costOf } from './command.ts';
 
 const COMMANDS = [
@@ -13,7 +14,7 @@ const COMMANDS = [
 
 export const rounds = 1;
 
-export function prepare({ dist }) {
+export function prepare({ dist }: Settings): Round {
   return async () => {
     const figures = [];
     for (const args of COMMANDS) {

@@ -3,21 +3,14 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { loadavg, uptime } from 'node:os';
-import { libraryIn } from './library.ts';
-import { WRITES } from './writes.ts';
+import { libraryOf } from './library.ts';
+import { writesScenario } from './writes.ts';
 
-const [dist, name, ...numbers] = process.argv.slice(2);
-const [before, counted] = numbers.map(Number);
-const { Observations, parseScenario, runScenario } = await libraryIn(dist);
+const [dist = '', name = '', ...numbers] = process.argv.slice(2);
+const [before = 0, counted = 0] = numbers.map(Number);
+const { Observations, parseScenario, runScenario } = libraryOf(dist);
 
-const scenario = parseScenario(`
-name: bench
-cluster: { members: 3, leader: m1, disk: { fsync: 1ms } }
-network: { members: { egress: { delay: 1ms } } }
-client: { balancer: round-robin }
-workload: ${WRITES[name].workload.replace(/(count|total): \d+/, `$1: ${2 * (before + counted)}`)}
-stop: { after: 10h }
-`);
+const scenario = parseScenario(writesScenario(name, 2 * (before + counted)));
 let puts = 0;
 const observations = new Observations();
 observations.subscribe('clients', ({ kind }) => {
@@ -26,7 +19,7 @@ observations.subscribe('clients', ({ kind }) => {
 runScenario(scenario, { observations });
 
 /** Callgrind resets its counters when `uptime` is called, and dumps them when `loadavg` is called. */
-function mark() {
+function mark(): void {
   if (puts === before) {
     instrument();
     uptime();
@@ -37,7 +30,7 @@ function mark() {
 }
 
 /** Turns on instrumentation, which makes the program many times slower. Callgrind accepts commands only while the program is busy. */
-function instrument() {
+function instrument(): void {
   spawn('sh', ['-c', `vgdb --pid=${process.pid} --max-invoke-ms=0 instrumentation on; touch on`], { stdio: 'ignore' });
   while (!existsSync('on'));
 }

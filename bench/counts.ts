@@ -3,6 +3,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import type { Round, Settings } from './benchmark.ts';
 import { amount } from './figures.ts';
 import { WRITES } from './writes.ts';
 
@@ -11,7 +12,7 @@ const FLAGS = ['--single-threaded', '--min-semi-space-size=64', '--max-semi-spac
 
 export const rounds = 1;
 
-export function prepare({ dist }) {
+export function prepare({ dist }: Settings): Round {
   return () =>
     Object.keys(WRITES).flatMap((name) => {
       const { events, bytes } = countsPerPut(dist, name);
@@ -20,7 +21,7 @@ export function prepare({ dist }) {
 }
 
 /** @returns `events` and allocated `bytes` per put of one of the `WRITES` */
-function countsPerPut(dist, name) {
+function countsPerPut(dist: string, name: string): { events: number; bytes: number } {
   const file = fileURLToPath(new URL('./count-allocations.ts', import.meta.url));
   const { stdout, stderr, status } = spawnSync(process.execPath, [...FLAGS, file, dist, name], {
     encoding: 'utf8',

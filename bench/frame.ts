@@ -1,6 +1,10 @@
 // Measures the time to find everything that is visible in one frame of the playground's cluster animation,
 // in the middle of a long run.
 
+import { simulate } from '../src/page/simulate.ts';
+import { Scenes } from '../src/page/stage/scene.ts';
+import { Ways } from '../src/page/stage/ways.ts';
+import type { Round, Settings } from './benchmark.ts';
 import { cpuUsOf, speed } from './figures.ts';
 
 const FRAMES = 300;
@@ -14,12 +18,12 @@ faults: [{ at: 10s, action: crash, target: leader, for: 5s }]
 
 export const rounds = 9;
 
-export async function prepare() {
-  const { simulate } = await import('../src/page/simulate.ts');
-  const { Scenes } = await import('../src/page/stage/scene.ts');
-  const { Ways } = await import('../src/page/stage/ways.ts');
-  const answer = simulate({ text: SCENARIO, replication: 0, version: 'bench', record: true });
-  if (answer.kind !== 'ran') throw new Error(JSON.stringify(answer));
+export const hasTrial = true;
+
+export function prepare({ isTrial }: Settings): Round {
+  const text = isTrial ? SCENARIO.replace('count: 20000', 'count: 20') : SCENARIO;
+  const answer = simulate({ text, replication: 0, version: 'bench', record: true });
+  if (answer.kind !== 'ran' || answer.recording === undefined) throw new Error(JSON.stringify(answer));
   const { recording } = answer;
   const { startUs, endUs } = recording;
   const scenes = new Scenes(recording, new Ways(recording));

@@ -1,20 +1,23 @@
 // CPU time of `etcdsim check --history` on the tests' real histories, both unchanged and with a wrong count in a late delete.
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
+import { judgeHistory, readHistory } from '../src/checking/index.ts';
+import type { Round, Settings } from './benchmark.ts';
+import type { Figure } from './figures.ts';
 
 const RECORDINGS = new URL('../test/checking/history/recordings/', import.meta.url);
 
 export const rounds = 3;
 
-export async function prepare({ dist }) {
-  // Releases up to 1.2.0 cannot judge these histories.
-  if (!existsSync(new URL('checking/history/sightings.js', dist))) return () => [];
-  const { judgeHistory, readHistory } = await import(`${dist}checking/index.js`);
-  const legal = readdirSync(RECORDINGS).map((name) => gunzipSync(readFileSync(new URL(name, RECORDINGS))).toString());
+export const hasTrial = true;
+
+export function prepare({ isTrial }: Settings): Round {
+  const names = readdirSync(RECORDINGS).slice(0, isTrial ? 1 : undefined);
+  const legal = names.map((name) => gunzipSync(readFileSync(new URL(name, RECORDINGS))).toString());
   const damaged = legal.map((text) => text.replace(/^(.*"deleted":)1/s, (_, start) => `${start}2`));
 
-  const measure = (texts, expected) => {
+  const measure = (texts: readonly string[], expected: string): Figure => {
     const before = process.cpuUsage();
     const verdicts = texts.map((text) => judgeHistory(readHistory(text)));
     const cpuMs = process.cpuUsage(before).user / 1000;

@@ -4,6 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Round, Settings } from './benchmark.ts';
 import { amount } from './figures.ts';
 import { WRITES } from './writes.ts';
 
@@ -21,23 +23,23 @@ const NODE_FLAGS = ['--single-threaded', '--min-semi-space-size=16', '--initial-
 
 export const rounds = 1;
 
-export function prepare({ dist }) {
-  if (spawnSync('valgrind', ['--version']).error !== undefined) throw new Error('valgrind is not installed');
+export function prepare({ dist }: Settings): Round {
   return () =>
     Object.keys(WRITES).map((name) =>
       amount(`${name}: instructions per put`, 'instructions', instructionsPerPut(dist, name)),
     );
 }
 
-function instructionsPerPut(dist, name) {
-  const file = join(import.meta.dirname, 'count-instructions.ts');
-  const program = [process.execPath, ...NODE_FLAGS, file, dist, name, PUTS_BEFORE, PUTS_COUNTED];
+function instructionsPerPut(dist: string, name: string): number {
+  const file = fileURLToPath(new URL('./count-instructions.ts', import.meta.url));
+  const program = [process.execPath, ...NODE_FLAGS, file, dist, name, String(PUTS_BEFORE), String(PUTS_COUNTED)];
   const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   try {
     const flags = ['--tool=callgrind', '--callgrind-out-file=counts', ...CALLGRIND_FLAGS];
-    const { status, stderr } = spawnSync('valgrind', [...flags, ...program], { cwd, encoding: 'utf8' });
+    const { status, stderr, error } = spawnSync('valgrind', [...flags, ...program], { cwd, encoding: 'utf8' });
+    if (error !== undefined) throw new Error(`valgrind cannot be started: ${error.message}`);
     if (status !== 0) throw new Error(`counting ended with exit code ${status}:\n${stderr}`);
-    const [, total] = /^totals: (\d+)/m.exec(readFileSync(join(cwd, 'counts.1'), 'utf8'));
+    const [, total] = /^totals: (\d+)/m.exec(readFileSync(join(cwd, 'counts.1'), 'utf8'))!;
     return Math.round(Number(total) / PUTS_COUNTED);
   } finally {
     rmSync(cwd, { recursive: true });

@@ -1,8 +1,7 @@
-import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { type Library, libraryIn } from '../scripts/built-library.ts';
 
-/** Imports the library as users get it: the bundle, or the separate modules in versions that had no bundle. */
-export function libraryIn(dist) {
-  const bundle = `${dist}program/library.cjs`;
-  return import(existsSync(fileURLToPath(bundle)) ? bundle : `${dist}index.js`);
+/** Loads the library as users get it. @param dist the URL of a build's `dist/` */
+export function libraryOf(dist: string): Library {
+  return libraryIn(fileURLToPath(new URL('..', dist)));
 }

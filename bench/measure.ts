@@ -1,84 +1,108 @@
 // Measures one benchmark. Each build, and the reference kernel, has a process of its own; their rounds alternate, so that
 // a temporary slowdown of the machine affects all of them.
 
-import { fork } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { type ChildProcess, fork } from 'node:child_process';
+import { join } from 'node:path';
+import { median } from 'd3-array';
+import type { Settings } from './benchmark.ts';
+import type { Prepared } from './contender.ts';
+import type { Figure } from './figures.ts';
 
-/**
- * @param builds the URL of each build's `dist/`, keyed by name; the first is the build under test
- * @returns one row per metric: { benchmark, figure, unit, value, kernelSteps, against, ratio, rounds }, as medians.
- *   `kernelSteps` says how many steps of the kernel take as much CPU time; undefined if the metric is not a time.
- *   `against` is the other build's value, `ratio` is value / against; both undefined without another build.
- */
-export async function measure(name, { builds, rounds, settings }) {
-  const { rounds: usual } = await import(`./${name}.mjs`);
-  const kernel = await start('kernel', { dist: undefined, settings });
-  const contenders = [];
-  for (const [build, dist] of Object.entries(builds)) {
-    contenders.push({ build, process: await start(name, { dist, settings }), figures: new Map() });
-  }
-  try {
-    for (let round = 0; round < (rounds ?? usual); round++) {
-      // The order of the builds also alternates.
-      for (const contender of round % 2 === 0 ? contenders : contenders.toReversed()) {
-        const [before, figures, after] = [await next(kernel), await next(contender.process), await next(kernel)];
-        const stepUs = (before[0].costUs + after[0].costUs) / 2;
-        for (const { figure, unit, value, costUs } of figures) {
-          const found = contender.figures.get(figure) ?? { unit, values: [], steps: [] };
-          contender.figures.set(figure, found);
-          found.values.push(value);
-          if (costUs !== undefined) found.steps.push(costUs / stepUs);
-        }
-      }
-    }
-  } finally {
-    for (const { process } of [...contenders, { process: kernel }]) process.kill();
-  }
-  const [ours, other] = contenders;
-  return [...ours.figures].map(([figure, { unit, values, steps }]) => {
-    const value = median(values);
-    const against = other && median(other.figures.get(figure)?.values ?? []);
-    const kernelSteps = steps.length > 0 ? median(steps) : undefined;
-    return {
-      benchmark: name,
-      figure,
-      unit,
-      value,
-      kernelSteps,
-      against,
-      ratio: against && value / against,
-      rounds: values.length,
-    };
+/** Only a benchmark that hangs takes this long. */
+const TIMEOUT_MS = 24 * 3_600_000;
+
+export interface MeasuredBuild {
+  /** The URL of its `dist/`. */
+  readonly dist: string;
+  /** The folder with its bundled benchmarks. */
+  readonly bundle: string;
+}
+
+export interface Measurement {
+  /** The build under test, and optionally another to compare it with. */
+  readonly builds: readonly MeasuredBuild[];
+  /** Default: the benchmark's own. */
+  readonly rounds: number | undefined;
+  readonly settings: Omit<Settings, 'dist'>;
+}
+
+/** One metric of a benchmark, as the median of its rounds. */
+export interface Row {
+  readonly benchmark: string;
+  readonly figure: string;
+  readonly unit: string;
+  readonly value: number;
+  /** How many steps of the kernel take as much CPU time; undefined if the metric is not a time. */
+  readonly kernelSteps: number | undefined;
+  /** The other build's value; undefined without another build. */
+  readonly against: number | undefined;
+  /** `value / against`. */
+  readonly ratio: number | undefined;
+  readonly rounds: number;
+}
+
+/** What the rounds of one build gave, by the name of the metric. */
+type Samples = Map<string, { readonly unit: string; readonly values: number[]; readonly steps: number[] }>;
+
+export async function measure(name: string, measurement: Measurement): Promise<Row[]> {
+  const [ours, other] = await samplesOf(name, measurement);
+  return [...ours!].map(([figure, { unit, values, steps }]) => {
+    const value = median(values) ?? Number.NaN;
+    const against = median(other?.get(figure)?.values ?? []);
+    const ratio = against && value / against;
+    return { benchmark: name, figure, unit, value, kernelSteps: median(steps), against, ratio, rounds: values.length };
   });
 }
 
-/** Starts a process for one benchmark, and waits until it is prepared and warmed up. */
-async function start(name, { dist, settings }) {
-  const file = fileURLToPath(new URL('./contender.ts', import.meta.url));
-  const child = fork(file, [name, JSON.stringify({ dist, ...settings })], { execArgv: ['--expose-gc'] });
-  await answer(child);
-  return child;
+async function samplesOf(name: string, { builds, rounds, settings }: Measurement): Promise<Samples[]> {
+  const children: ChildProcess[] = [];
+  /** Starts a process for one benchmark, and waits until it is prepared and warmed up. */
+  const start = async (benchmark: string, { dist, bundle }: MeasuredBuild) => {
+    const args = [join(bundle, `${benchmark}.cjs`), JSON.stringify({ dist, ...settings })];
+    const child = fork(join(bundle, 'contender.cjs'), args, { execArgv: ['--expose-gc'], timeout: TIMEOUT_MS });
+    children.push(child);
+    const samples: Samples = new Map();
+    return { child, samples, ...(await answer<Prepared>(child)) };
+  };
+
+  try {
+    const contenders = [];
+    for (const build of builds) contenders.push(await start(name, build));
+    const roundCount = rounds ?? contenders[0]!.rounds;
+    if (roundCount === 0) return contenders.map(({ samples }) => samples);
+
+    const kernel = await start('kernel', builds[0]!);
+    const kernelStepUs = async (): Promise<number> => (await next(kernel.child))[0]!.costUs!;
+    for (let round = 0; round < roundCount; round++) {
+      // The order of the builds also alternates.
+      for (const { child, samples } of round % 2 === 0 ? contenders : contenders.toReversed()) {
+        const [beforeUs, figures, afterUs] = [await kernelStepUs(), await next(child), await kernelStepUs()];
+        for (const { figure, unit, value, costUs } of figures) {
+          const { values, steps } = samples.getOrInsert(figure, { unit, values: [], steps: [] });
+          values.push(value);
+          if (costUs !== undefined) steps.push(costUs / ((beforeUs + afterUs) / 2));
+        }
+      }
+    }
+    return contenders.map(({ samples }) => samples);
+  } finally {
+    for (const child of children) child.kill();
+  }
 }
 
-function next(child) {
-  const answered = answer(child);
+function next(child: ChildProcess): Promise<readonly Figure[]> {
+  const answered = answer<readonly Figure[]>(child);
   child.send('next round');
   return answered;
 }
 
-function answer(child) {
+function answer<Message>(child: ChildProcess): Promise<Message> {
   return new Promise((resolve, reject) => {
-    const failed = (code) => reject(new Error(`a benchmark's process ended with exit code ${code}`));
+    const failed = (code: number | null): void => reject(new Error(`its process ended with exit code ${code}`));
     child.once('exit', failed);
-    child.once('message', (message) => {
+    child.once('message', (message: Message) => {
       child.off('exit', failed);
       resolve(message);
     });
   });
-}
-
-function median(values) {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
 }

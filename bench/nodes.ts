@@ -1,5 +1,6 @@
 // The cost of simulating Kubernetes clusters of different sizes: for a one-second run, and per additional second of a longer run.
 
+import type { Round, Settings } from './benchmark.ts';
 import { runCommand } from './command.ts';
 import { amount, seconds } from './figures.ts';
 
@@ -18,8 +19,8 @@ const CLUSTER = [
 
 export const rounds = 1;
 
-export function prepare({ dist }) {
-  const run = (nodes, sec) => {
+export function prepare({ dist }: Settings): Round {
+  const run = (nodes: string, sec: number) => {
     const set = [...CLUSTER, `workload.nodes=${nodes}`, `stop.after=${sec}s`].flatMap((each) => ['--set', each]);
     return runCommand(dist, ['run', 'decisions/capacity', ...set, '--expect', 'api_calls_over_1s = 0']);
   };

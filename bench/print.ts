@@ -1,11 +1,12 @@
 // Prints benchmark results as a table.
 
 import { colors, renderTable } from '../src/report/table.ts';
+import type { Row } from './measure.ts';
 
 const color = colors(process.stdout.isTTY === true && !process.env.NO_COLOR);
 const HEAD = ['benchmark', 'figure', 'value', 'unit', 'in kernel steps'];
 
-export function print(rows, { isComparison }) {
+export function print(rows: readonly Row[], { isComparison }: { isComparison: boolean }): void {
   const head = isComparison ? [...HEAD, 'other build', 'ratio'] : HEAD;
   const body = rows.map(({ benchmark, figure, value, unit, kernelSteps, against, ratio }) => [
     benchmark,
@@ -19,7 +20,7 @@ export function print(rows, { isComparison }) {
 }
 
 /** Formats a number with three significant digits, but keeps all digits before the decimal point. */
-function number(value) {
+function number(value: number | undefined): string {
   if (value === undefined || Number.isNaN(value)) return '';
   const digits = Math.max(0, 2 - Math.floor(Math.log10(Math.abs(value) || 1)));
   return value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits });

@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Round, Settings } from './benchmark.ts';
 import { amount, seconds } from './figures.ts';
 
 export const COMMANDS = {
@@ -21,9 +22,9 @@ export const rounds = 11;
 
 const TIMEOUT_MS = 600_000;
 
-export function prepare({ dist }) {
+export function prepare({ dist, isTrial }: Settings): Round {
   const main = fileURLToPath(`${dist}main.js`);
-  const commands = Object.entries(COMMANDS);
+  const commands = isTrial ? [] : Object.entries(COMMANDS);
   // The first run reads the files from the disk.
   for (const [, args] of commands) cpuUsOf([main, ...args]);
   const counts = commands.map(([name, args]) => {
@@ -47,7 +48,7 @@ export function prepare({ dist }) {
 }
 
 /** The CPU time of a whole process, in µs. Node does not report the CPU time of child processes. */
-function cpuUsOf(args, environment = {}) {
+function cpuUsOf(args: readonly string[], environment: NodeJS.ProcessEnv = {}): number {
   const script = 'TIMEFORMAT="%3U %3S"; time "$@" > /dev/null';
   const { stderr, status } = spawnSync('bash', ['-c', script, 'bash', process.execPath, ...args], {
     encoding: 'utf8',
@@ -56,8 +57,8 @@ function cpuUsOf(args, environment = {}) {
     env: { ...process.env, ...environment },
   });
   if (status !== 0) throw new Error(`${args.join(' ')} ended with exit code ${status}:\n${stderr}`);
-  const [user, system] = stderr.trim().split('\n').at(-1).split(' ').map(Number);
-  return (user + system) * 1e6;
+  const [user, system] = stderr.trim().split('\n').at(-1)!.split(' ').map(Number);
+  return (user! + system!) * 1e6;
 }
 
 const REQUIRED_BUILT_IN = /(?<=require\(["']node:)[\w/]+/g;
@@ -67,19 +68,20 @@ const LOADED_AT_EXIT = fileURLToPath(new URL('./loaded-at-exit.cjs', import.meta
  * @returns the number of source `modules` in the files that a command loads, and the number of `builtIns`: Node modules that
  *   these files require. What those load in turn depends on the release of Node, and is not counted.
  */
-export function loadedBy(dist, args) {
+export function loadedBy(dist: string, args: readonly string[]): { modules: number; builtIns: number } {
   const files = loaded([fileURLToPath(`${dist}main.js`), ...args]);
   const sources = files.flatMap((file) => {
     const map = `${file}.map`;
-    // A file without a source map is either a single module or the bundler's glue code.
+    // A file without a source map is the bundler's glue code.
     if (!existsSync(map)) return file;
-    return JSON.parse(readFileSync(map, 'utf8')).sources.map((source) => join(dirname(map), source));
+    const { sources }: { sources: readonly string[] } = JSON.parse(readFileSync(map, 'utf8'));
+    return sources.map((source) => join(dirname(map), source));
   });
   const builtIns = files.flatMap((file) => readFileSync(file, 'utf8').match(REQUIRED_BUILT_IN) ?? []);
   return { modules: new Set(sources).size, builtIns: new Set(builtIns).size };
 }
 
-function loaded(args) {
+function loaded(args: readonly string[]): string[] {
   const { output, status } = spawnSync(process.execPath, ['--require', LOADED_AT_EXIT, ...args], {
     encoding: 'utf8',
     timeout: TIMEOUT_MS,
@@ -87,5 +89,5 @@ function loaded(args) {
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
   });
   if (status !== 0) throw new Error(`${args.join(' ')} ended with exit code ${status}:\n${output[2]}`);
-  return JSON.parse(output[3]);
+  return JSON.parse(output[3]!);
 }

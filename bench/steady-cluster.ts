@@ -1,28 +1,46 @@
 // Benchmarks a steady Kubernetes cluster in one round: how fast it is simulated, and whether memory use stays constant.
 
+import { Simulator } from '../src/engine/index.ts';
+import { runScenario } from '../src/run/index.ts';
+import { parseScenario } from '../src/scenario/index.ts';
+import type { Round, Settings } from './benchmark.ts';
 import { amount, speed } from './figures.ts';
 
 const MINUTE_US = 60_000_000;
 
-/** @param nodes the size of the cluster; `podsPerSec` is the number of new pods per second */
-export async function prepareCluster({ dist, minutes = 12 }, { nodes, podsPerSec, members = 3 }) {
-  const { Simulator } = await import(`${dist}engine/index.js`);
-  const { runScenario } = await import(`${dist}run/index.js`);
-  const { parseScenario } = await import(`${dist}scenario/index.js`);
-  const scenario = (length) => `
+interface ClusterSize {
+  readonly nodes: number;
+  /** The number of new pods per second. */
+  readonly podsPerSec: number;
+  readonly members?: number;
+}
+
+/** What was measured in one half of the run. */
+interface Half {
+  readonly cpuUs: number;
+  readonly wallUs: number;
+  readonly events: number;
+  /** The live memory at its end. */
+  readonly bytes: number;
+}
+
+export function prepareCluster({ minutes: fullMinutes = 12, isTrial }: Settings, size: ClusterSize): Round {
+  const { nodes, podsPerSec, members = 3 } = isTrial ? { ...size, nodes: 2, podsPerSec: 0.1 } : size;
+  const minutes = isTrial ? 0.05 : fullMinutes;
+  const scenario = `
 name: bench
 cluster: { members: ${members} }
 workload: { kind: kubernetes, nodes: ${nodes}, pods: ${podsPerSec}/s }
-stop: { after: ${length}m }
+stop: { after: ${minutes}m }
 `;
-  const parsed = parseScenario(scenario(minutes), 'bench');
+  const parsed = parseScenario(scenario, 'bench');
   if (!parsed.ok) throw new Error('the scenario does not parse');
 
   return () => {
-    const halves = [];
+    const halves: Half[] = [];
     const runOn = Simulator.prototype.run;
     // Pause halfway through to measure memory. This does not change the run.
-    Simulator.prototype.run = function (untilUs) {
+    Simulator.prototype.run = function (this: Simulator, untilUs = Number.POSITIVE_INFINITY) {
       if (untilUs - this.nowUs !== minutes * MINUTE_US) return runOn.call(this, untilUs);
       for (const endUs of [untilUs - (minutes * MINUTE_US) / 2, untilUs]) {
         const events = this.eventCount;
@@ -37,12 +55,13 @@ stop: { after: ${length}m }
     let requests = 0;
     try {
       const { result } = runScenario(parsed.scenario, { replication: 0, document: {}, version: 'bench' });
-      requests = result.metrics['etcd_requests'].value * minutes * 60;
+      requests = result.metrics['etcd_requests']!.value * minutes * 60;
     } finally {
       Simulator.prototype.run = runOn;
     }
     const [middle, end] = halves;
-    const sum = (name) => middle[name] + end[name];
+    if (middle === undefined || end === undefined) throw new Error('the run was not measured');
+    const sum = (name: keyof Half): number => middle[name] + end[name];
     return [
       speed('speed', 'virtual s', { count: minutes * 60, cpuUs: sum('cpuUs') }),
       amount('wall speed', 'times real time', (minutes * MINUTE_US) / sum('wallUs')),
@@ -55,8 +74,8 @@ stop: { after: ${length}m }
   };
 }
 
-function liveBytes() {
-  globalThis.gc();
+function liveBytes(): number {
+  globalThis.gc!();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return heapUsed + arrayBuffers;
 }

@@ -1,11 +1,12 @@
 // The thesis's table with 200 replications per cell, as its users run it, with 1 worker and with 2.
 
+import type { Round, Settings } from './benchmark.ts';
 import { runCommand } from './command.ts';
 import { amount, seconds } from './figures.ts';
 
 export const rounds = 3;
 
-export function prepare({ dist }) {
+export function prepare({ dist }: Settings): Round {
   const sweep = ['sweep', 'thesis-init-time', '--replications', '200', '--format', 'json'];
   return async () => {
     const one = await runCommand(dist, [...sweep, '--jobs', '1']);

@@ -11,8 +11,8 @@ const DIST = new URL('../../dist/', import.meta.url).href;
 test.each([
   ['sequential', 55],
   ['clients', 11.2],
-] as const)('a put stays within its budget of simulator events in the %s benchmark', async (writes, limit) => {
-  const { run, puts } = await prepareWrites(DIST, writes);
+] as const)('a put stays within its budget of simulator events in the %s benchmark', (writes, limit) => {
+  const { run, puts } = prepareWrites(DIST, writes);
   const events = run().events / puts;
   expect(events).toBeLessThan(limit);
   // A limit far above the actual count would not catch regressions.
