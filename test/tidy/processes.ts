@@ -33,7 +33,8 @@ function hasTimeout(call: ts.CallExpression): boolean {
 export function scriptsUsedBy(tests: readonly Source[], scripts: readonly Source[]): readonly Source[] {
   const used = new Set<Source>();
   const follow = (source: Source): void => {
-    if (!source.text.includes(".mjs'")) return;
+    // Parsing every test would take seconds.
+    if (source.path.startsWith('test/') && !/\/(?:bench|scripts)\//.test(source.text)) return;
     const paths = importsOf(source).map((each) => posix.join(posix.dirname(source.path), nameOf(each)));
     for (const script of scripts.filter((each) => paths.includes(each.path) && !used.has(each))) {
       used.add(script);
