@@ -6,7 +6,6 @@ export { Disturbances, type DisturbedSettings, either, type Worse } from './dist
 export { exp, log, pow } from './elementary.ts';
 export { EventQueue } from './event-queue.ts';
 export { Fifo } from './fifo.ts';
-export { groupBy } from './group-by.ts';
 export type { HistogramBucket } from './histogram.ts';
 export { InvariantError, invariant, violated } from './invariant.ts';
 export { memoized } from './memoized.ts';
