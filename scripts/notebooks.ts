@@ -8,8 +8,6 @@ import { pythonOutputs } from './notebooks/python.ts';
 import { typeScriptOutputs } from './notebooks/typescript.ts';
 import { pathOf } from './optional-programs.ts';
 
-export { codeCells };
-
 const FOLDER = fileURLToPath(new URL('../notebooks/', import.meta.url));
 
 export function notebooks(): string[] {
