@@ -165,7 +165,7 @@ export function drillRules(drills: readonly DrillEvidence[], quiet: readonly Evi
       },
     ],
     [
-      '(?:Clients see|API calls show) no impact of (.*)',
+      '(?:Clients see|API calls show) no impact from (.*)',
       (nouns) => {
         const harmless = nouns === 'the other failures' ? drills.filter((drill) => drill !== headline) : named(nouns);
         const isHarmed = (run: Evidence, i: number): boolean =>

@@ -133,7 +133,7 @@ describe('the verdict of a drill', () => {
 
     it('claims no impact only for the API calls if the workload starts pods', () => {
       expect(verdict('region-10ms', { startsPods: true })).toEqual({
-        answer: 'API calls show no impact of an RTT to the leader that is 10 ms longer.',
+        answer: 'API calls show no impact from an RTT to the leader that is 10 ms longer.',
         reason: 'A drill does not judge how long pods take to start.',
       });
     });
