@@ -6,7 +6,7 @@
     than here. Round robin sends more packets, and the testbed's packet switch probably made them dearer than simulated. On
     loopback, the real gain was 1.18 (measurements/profiles).
   expected:
-    leader alone, relative to round robin, put, 256: 1.28
+    leader alone, relative to round robin, put, 256: 1.23
 
 - suite: failures
   cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. These
@@ -61,12 +61,12 @@
 
 - suite: overload
   cause: In this recording, the overloaded leader served 40 % fewer large reads than here, and was replaced within seconds in
-    most runs. It was probably starved of CPU time. A real leader kept its leadership under the same load on an idle machine,
+    most runs, against half of the simulated ones. It was probably starved of CPU time. A real leader kept its leadership under the same load on an idle machine,
     and lost it beside 20 busy loops, as a simulated one does on slow cores. The recording does not say what else ran.
   expected:
     client bytes sent by the leader, overload: 105000000
     gets, overload: 147
-    runs in which the leader changes, overload: 0
+    put latency, relative to the idle cluster, overload: 18.9
     WAL bytes, relative to the idle cluster, overload: 0.957
     peer bytes, relative to the idle cluster, overload: 1.11
 
@@ -87,24 +87,26 @@
   cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
     and two real runs differ by a fifth. The recording does not say when other programs ran.
   expected:
-    put, median, lan-disk-1000, etcd1: 23.2
     lget, median, lan-disk-1000, etcd1: 23.5
+
+- suite: pairs
+  cause: A serializable read takes too long, as in the suite twins.
+  expected:
+    sget, median, slowleader-disk-100, etcd3: 1.27
 
 - suite: twins
   cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
     such short work preempt other work; here it waits for its turn.
   expected:
-    sget, median, lan-disk-1000, etcd1: 7.09
-    sget, median, lan-disk-1000, etcd2, the leader: 9.8
-    sget, median, lan-disk-1000, etcd3: 7.71
+    sget, median, lan-disk-1000, etcd1: 7.81
+    sget, median, lan-disk-1000, etcd2, the leader: 10.2
+    sget, median, lan-disk-1000, etcd3: 8.19
     sget, median, slowleader-disk-100, etcd3: 1.3
 
 - suite: twins
   cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
   expected:
-    lget, median, lan-disk-1000, etcd1: 24.9
     lget, median, farmember-disk-200, etcd1, the leader: 1.92
-    lget, median, farmember-disk-200, etcd2: 2.8
 
 - suite: published
   cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
@@ -160,7 +162,6 @@
     calibrated before gRPC's writer was modelled, and the measurements scatter. The same serializable reads ran 36 % faster
     at the leader than at a follower, which here makes no difference.
   expected:
-    operations, lget, follower, 1000: 6810
     latency, lget, follower, 1000: 144
     operations, lget, round-robin, 1000: 5310
     latency, lget, round-robin, 1000: 184
@@ -254,7 +255,7 @@
   cause: A member that returns far behind, on a narrow link, serves clients too early. It is ready after one ReadIndex round, and then
     still lacks the entries that were written meanwhile. Why a real member fails fewer requests is not known.
   expected:
-    failed requests, return-behind: 12.6
+    failed requests, return-behind: 12.8
 
 - suite: maintenance
   cause: The outage of a second voter is a second too short, probably because a simulated member with an empty database starts at once.
@@ -292,12 +293,11 @@
 
 - suite: disks
   cause: The fsync times of these scenarios were sampled on a busy machine, and the trials ran on an idle one, which makes three
-    simulated medians about twice as long. The two medians that are too short have not been explained.
+    simulated medians about twice as long. The median that is too short has not been explained.
   expected:
     put_latency_median, far-behind: 14.6
     put_latency_median, received-snapshot: 16.7
     put_latency_median, snapshot-from-locked-leader: 13.2
-    put_latency_median, new-wal-file: 17.7
     lget_latency_median, snapshot-from-locked-leader: 8.87
 
 - suite: disks
@@ -305,6 +305,7 @@
     call, but a renewal is only a message on an open stream.
   expected:
     lease_keep_alive_latency_median, disk-174-02: 11.4
+    lease_keep_alive_latency_median, disk-174-04: 20.3
     lease_keep_alive_latency_median, disk-174-18: 20.1
 
 - suite: costs
