@@ -2,8 +2,8 @@
  * This folder answers "why?" about single events of a recorded run, for the playground and for reports. This file lists the events
  * that are worth asking about.
  *
- * request-story.ts explains why one request took as long as it did, held-up.ts why one got no response, and leader-change.ts why the
- * leader changed. All of them read only the recording (run/recording/), and never run the scenario again.
+ * request-story.ts explains why one request took as long as it did, and leader-change.ts why the leader changed. Both
+ * read only the recording (run/recording/), and never run the scenario again.
  */
 
 import { lastIndexUntil, valueAt } from '../../run/recording/lookup.ts';

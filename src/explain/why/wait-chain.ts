@@ -149,7 +149,7 @@ export class WaitChain {
       if (writtenUs[row]! >= 0) this.until(writtenUs[row]!, { name: 'held', member: sender }, this.stopped(sender));
       const inFlight = { name: 'message', member: sender, peers: [receiver], message: row } as const;
       if (!isLost(this.recording, row))
-        this.until(arrivedUs[row]!, inFlight, this.stopped(receiver), this.faulted(sender, 'frozen'));
+        this.until(arrivedUs[row]!, inFlight, this.stopped(receiver), this.frozen(sender));
       // A read can go on with a new leader, but a lost proposal is not sent again.
       else this.until(Number.NaN, inFlight, ...(isProposal ? [] : [this.leaderless(holder)]));
       // Raft takes a proposal only when it knows a leader.
@@ -164,17 +164,23 @@ export class WaitChain {
       ...stepsOf(this.recording.states[member]!.role, period)
         .filter(({ value }) => ROLES[value] === 'down')
         .map(({ fromUs, toUs }): Wait => ({ name: 'down', member, fromUs, toUs })),
-      ...this.faulted(member, 'frozen')(period),
+      ...this.frozen(member)(period),
     ];
   }
 
-  faulted(member: number, effect: 'frozen' | 'interrupted'): Obstacles {
+  /** The member rewrites its database, which blocks reads and the applier. */
+  defragmenting(member: number): Obstacles {
+    return this.faulted(member, ({ fault }) => fault === 'defragment' || fault === 'defragment-all');
+  }
+
+  private frozen(member: number): Obstacles {
+    return this.faulted(member, ({ effect }) => effect === 'frozen');
+  }
+
+  private faulted(member: number, isOfKind: (fault: FaultSpan) => boolean): Obstacles {
     return () =>
       this.faults
-        .filter(
-          (fault) =>
-            fault.effect === effect && (fault.isClusterWide || fault.member === this.recording.members[member]),
-        )
+        .filter((fault) => isOfKind(fault) && (fault.isClusterWide || fault.member === this.recording.members[member]))
         .map((fault): Wait => ({ name: 'fault', member, fault, fromUs: fault.fromUs, toUs: fault.toUs }));
   }
 

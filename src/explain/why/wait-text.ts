@@ -57,7 +57,7 @@ export function waitText(recording: Recording, wait: Wait): string {
     case 'quorum':
       return `${peers} to respond to the leader ${who}`;
     case 'uncommitted':
-      return `the leader ${who}, which did not commit it`;
+      return `the leader ${who}, which had not committed it`;
     case 'election':
       return 'a new leader';
     case 'former-leader':

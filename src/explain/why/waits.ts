@@ -71,7 +71,7 @@ class AttemptFollower {
   follow(kind: string, isAnswered: boolean): void {
     const { attempt, chain, member } = this;
     const stopped = chain.stopped(member);
-    const maintained = chain.faulted(member, 'interrupted');
+    const maintained = chain.defragmenting(member);
     chain.until(attempt.receivedUs, { name: 'request', member }, stopped);
     chain.until(attempt.begunUs, { name: 'queue', member }, stopped);
 
@@ -141,7 +141,7 @@ class AttemptFollower {
     const appliedUs = reachedUs(recording.states[member]!.applied, entry, chain.nowUs);
     const obstacles = [
       chain.stopped(member),
-      chain.faulted(member, 'interrupted'),
+      chain.defragmenting(member),
       chain.writing(member, 'wal'),
       chain.writing(member, 'backend'),
     ];

@@ -55,6 +55,12 @@ test.each([
     /for m1, during its defragmentation/,
   ],
   [
+    'a slow disk beside a rolling restart',
+    { 'client.balancer': '{ name: fixed, to: m3 }', 'workload.rate': '40/s', 'workload.count': '240' },
+    '{ at: 1s, action: rolling-restart, target: m1 }, { at: 1s, action: slow-disk, extra: 300ms, target: m3, for: 3s }',
+    /^(?!.*rolling restart).* for m3's disk/,
+  ],
+  [
     'lost messages',
     { ...READS, 'client.balancer': '{ name: fixed, to: m3 }', 'workload.rate': '2/s', 'workload.count': '30' },
     '{ at: 0s, action: message-loss, target: m1, ratio: 0.4 }',
