@@ -24,7 +24,7 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     await page.getByRole('button', { name: 'why?', exact: true }).click();
     const dialog = page.getByRole('dialog', { name: 'A write through m3 got no response for 7 s.' });
-    await dialog.getByText('m3 passed it on to m1, which was dead.').waitFor();
+    await dialog.getByText('It waited 7 s for the proposal from m3 to m1, which was down.').waitFor();
     // Playback continues from there, so the event is highlighted only briefly.
     await Promise.all([
       page.locator('[aria-current=time]').getByText('m1, the leader, is killed.').waitFor(),

@@ -62,14 +62,14 @@ describe('in Chromium', { tags: 'chromium' }, () => {
   test("the opening page's slowest request waited for the leader", async () => {
     const { page } = await open(browser, { reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
-    await expectText(page, 'dialog tr.unusual').toMatch(/^waiting (in vain for the leader m1|for a new leader)/);
+    await expectText(page, 'dialog tr.largest').toMatch(/^(m1, which was down|a new leader)/);
   });
 
   test('a write that was passed to a dead leader was not executed', async () => {
     const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
-    await expectText(page, 'dialog tbody').toContain('waiting in vain for the leader m1');
-    expect(await textOf(page, 'dialog tbody')).not.toContain('executing');
+    await expectText(page, 'dialog tbody').toMatch(/the proposal from m\d to m1, which was down/);
+    expect(await textOf(page, 'dialog tbody')).not.toContain('execution');
   });
 
   test('a write that a fault slows for most of the run is not normal', async () => {
