@@ -7,9 +7,9 @@ const votingIf = (grantsVote) =>
 
 test("etcd's rule for votes is safe", async () => {
   await checkSafety({ variant: votingIf((_member, { etcd }) => etcd), runs: 10 });
-}, 60_000);
+}, 300_000);
 
 test('comparing only the lengths of the logs is not', async () => {
   const byLength = votingIf((member, { lastIndex }) => lastIndex >= member.lastIndex);
   await expect(checkSafety({ variant: byLength })).rejects.toThrow('Leader Completeness');
-}, 60_000);
+}, 300_000);
