@@ -12,16 +12,19 @@
  * 2. A run with the failure. `failureCollector` gets that baseline, and judges against it: "no write for 1.7 s, normal after 2.4 s".
  */
 
+import type { FaultEvent } from '../../model/faults/index.ts';
 import type { Observations } from '../../model/observations.ts';
 import type { Collector, Observer } from '../../run/collector.ts';
 import { baselineWithQueues, type DrillBaseline, QUIET_RUN_US } from '../../run/impact/baseline.ts';
 import { type DrillImpact, impactOf } from '../../run/impact/impact.ts';
 import { RequestLog, type RunTimes, requestsWithoutFaults } from '../../run/impact/request-log.ts';
 import { recordEvents } from '../../run/impact/run-events.ts';
+import { quietSpansOf } from '../../run/impact/stragglers.ts';
 import { hasQueued, usualQueuesOf, withoutUsualQueues } from '../../run/impact/usual-queues.ts';
 import { exactValues } from '../../run/measuring/bounds.ts';
 import { builtInMetric, isOfFamily } from '../../run/measuring/metric-key.ts';
 import { isLoadPart } from '../../run/measuring/not-injected.ts';
+import { faultSpans } from '../../run/recording/fault-spans.ts';
 import type { RunResult } from '../../run/result.ts';
 import type { RunOutput } from '../../run/run.ts';
 import { streamHarmsOf } from '../judging/harm.ts';
@@ -74,10 +77,13 @@ export function failureCollector(failure: InjectedFailure): Collector<DrillResul
   const observe: Observer<DrillResult> = (observations, { workload }, requests) => {
     const log = new RequestLog(requests, workload.kind);
     const events = recordEvents(observations, requests);
+    const faultEvents: FaultEvent[] = [];
+    observations.subscribe('faults', (event) => faultEvents.push(event));
     const recordUntil = (times: RunTimes, queues = baseline.queues): RunRecord => ({
       ...events,
       requests: withoutUsualQueues(log.requests(times.startUs), queues, times),
       inFlight: log.inFlight(),
+      quietSpans: quietSpansOf(faultSpans(faultEvents)),
       injectionUs: times.startUs + INJECTION_US,
       endUs: times.endUs,
     });
