@@ -46,7 +46,7 @@ export interface Demand {
 }
 
 /**
- * Node's heap per object. Each is the growth of the heap after a garbage collection, with Node 20, in a run that does little else; the number of
+ * Node's heap per object. Each is the growth of the heap after a garbage collection, in a run that does little else. The number of
  * members makes no difference. test/scenario/memory.test.ts repeats the two that matter most.
  */
 export const HEAP_BYTES = {

@@ -20,7 +20,7 @@ export interface SweepPlan {
 /** The maximum number of runs of a sweep, or of one of its shards. Their results alone need over 30 GB of memory. */
 export const MAX_RUNS = 10_000_000;
 
-/** Heap that the result of one run takes, measured with Node 20 and a run of two puts. */
+/** Heap that the result of one run takes, measured with a run of two puts. */
 const RESULT_BYTES = 3300;
 
 const HINT = 'use fewer replications or larger steps, or draw samples (sweep.samples)';
