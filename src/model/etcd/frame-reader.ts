@@ -5,30 +5,31 @@
  * before it steals from that queue. So while only one connection is busy, Raft's messages do not wait behind a
  * burst of its calls, and the calls share Raft's rounds in small batches. Source: runtime/proc.go (findRunnable).
  *
- * Model: the calls of a member's only busy connection are decoded on all cores but one. With several busy connections, Raft's
- * messages wait behind all calls that have arrived, so batches can be larger and cheaper than in reality.
+ * Model: the calls of a member's only busy connection are decoded on all cores but one. For each frame that waits on another
+ * connection, one more of them enters the CPU's queue. So a status poll changes little. With several equally busy connections,
+ * Raft's messages wait behind all calls that have arrived, and batches can be larger and cheaper than in reality.
  */
 
 import { Fifo, type Program } from '../../engine/index.ts';
 import type { ClientFrame } from '../api/index.ts';
 
-/** Shared by the readers of one member: how many of them have frames. */
-export interface BusyReaders {
-  busy: number;
+/** Shared by the readers of one member: how many frames they hold in all. */
+export interface ReaderBacklog {
+  frames: number;
 }
 
 export class FrameReader {
   private readonly program: Program;
-  private readonly readers: BusyReaders;
+  private readonly backlog: ReaderBacklog;
   private readonly handle: (frame: ClientFrame) => void;
   /** Cores may finish out of order, so each takes the oldest frame when it is done. */
   private readonly frames = new Fifo<ClientFrame>();
   /** The CPU time of the last few `frames`, whose work is not in the program's queue yet. */
   private readonly deferredCostsUs = new Fifo<number>();
 
-  constructor(program: Program, readers: BusyReaders, handle: (frame: ClientFrame) => void) {
+  constructor(program: Program, backlog: ReaderBacklog, handle: (frame: ClientFrame) => void) {
     this.program = program;
-    this.readers = readers;
+    this.backlog = backlog;
     this.handle = handle;
   }
 
@@ -37,7 +38,7 @@ export class FrameReader {
   }
 
   push(frame: ClientFrame, costUs: number): void {
-    if (this.isIdle) this.readers.busy++;
+    this.backlog.frames++;
     this.frames.push(frame);
     this.deferredCostsUs.push(costUs);
     this.queueWork();
@@ -45,14 +46,15 @@ export class FrameReader {
 
   private queueWork(): void {
     const { program, frames, deferredCostsUs } = this;
-    const limit = this.readers.busy === 1 && program.cores > 1 ? program.cores - 1 : Number.POSITIVE_INFINITY;
+    const framesElsewhere = this.backlog.frames - frames.length;
+    const limit = program.cores > 1 ? program.cores - 1 + framesElsewhere : Number.POSITIVE_INFINITY;
     while (deferredCostsUs.length > 0 && frames.length - deferredCostsUs.length < limit)
       program.run(deferredCostsUs.shift()!, this.onDecoded, undefined);
   }
 
   private readonly onDecoded = (): void => {
     const frame = this.frames.shift()!;
-    if (this.isIdle) this.readers.busy--;
+    this.backlog.frames--;
     this.handle(frame);
     this.queueWork();
   };
