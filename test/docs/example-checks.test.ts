@@ -89,6 +89,7 @@ describe('the example variants', () => {
   const SAFE_WITH: Readonly<Record<string, string>> = {
     'election-priority.js': '--set "cluster.members=[a, b, witness]"',
     'flexible-quorums.js': '--set cluster.members=5',
+    'lease-guard.js': '--without-fault clock-drift',
     'lease-reads.js': 'without-drift.yaml',
     'quick-commit.mjs': '',
     'ranked-timeouts.js': '--set cluster.raft.pre-vote=true',
