@@ -90,7 +90,7 @@ test('large reads cause a leader change only if the leader is starved of CPU tim
     metricsOf(
       `
       name: starved
-      cluster: { version: "3.4", leader: m1, shared-cores: 2, disk: memory, cpu: { costs: { byte: 1ns, send-byte: 1ns } } }
+      cluster: { version: "3.4", leader: m1, shared-cores: 2, disk: memory }
       client: { balancer: { name: fixed, to: m1 }, byte-cpu: 1.7ns }
       workload: { kind: closed-loop, operations: { lget: 50, put: 1 }, value-size: 700kB, key-space: 1, clients: 200, connections: 100 }
       stop: { after: ${speed === '1' ? 3 : 15}s }

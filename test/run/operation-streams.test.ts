@@ -63,7 +63,8 @@ test.each([
     const { figure } = figuresOf(
       resolved(`
 name: turns
-cluster: { members: 1, prefill: { size: 50MB, keys: 1000, prefix: /big/ } }
+# Each list occupies a core while it is encoded. With spare cores, only the connection is shared.
+cluster: { members: 1, cpu: { cores: 4 }, prefill: { size: 50MB, keys: 1000, prefix: /big/ } }
 network: { members: { ${network} } }
 workload:
   kind: mixed
