@@ -38,7 +38,7 @@ console.log(
     ? '\nThe slow results are up to date.'
     : '\nThese slow results may be stale, since their sources have changed:',
 );
-for (const { name, command } of stale) console.log(`  results/${name.padEnd(14)}${command}`);
+for (const { name, command } of stale) console.log(`  results/${name.padEnd(16)}${command}`);
 
 if (tests.status !== 0) {
   console.error('\nerror: a test above has failed on something that is not generated');
