@@ -17,8 +17,8 @@ const metricsWith = (balancer: string) =>
 // With one member, the two balancers differ only in pick leader's status poll, which has a connection of its own.
 test('a status poll does not hold up the calls of a saturated connection', () => {
   const [polled, alone] = [metricsWith('pick-leader'), metricsWith('round-robin')];
-  expect(polled['sget_latency_mean'].value / alone['sget_latency_mean'].value).toBeCloseTo(1, 1);
-  expect(polled['longest_gap'].value).toBeLessThan(2 * alone['longest_gap'].value);
+  expect(polled['sget_latency_mean']!.value / alone['sget_latency_mean']!.value).toBeCloseTo(1, 1);
+  expect(polled['longest_gap']!.value).toBeLessThan(2 * alone['longest_gap']!.value);
 });
 
 // On etcd 3.4.23, 40 writes failed in this scenario. About 200 wait for the paused leader.
@@ -30,5 +30,5 @@ test('a resumed leader hears of its successor before it has proposed all the wri
     faults: [{ at: 3s, action: pause, target: leader, for: 12s }]
     stop: { after: 26s }
   `);
-  expect(runScenario(paused, OPTIONS).result.metrics['errors'].value).toBeLessThan(100);
+  expect(runScenario(paused, OPTIONS).result.metrics['errors']!.value).toBeLessThan(100);
 });
