@@ -101,9 +101,11 @@ export function restoreResults({ cellsKey }: SweepPlan, saved: SavedResults): vo
 
 /** The runs of a plan. Another metric or baseline needs no new runs, and more replications need only the additional runs. */
 export function runningSweepOf(plan: SweepPlan): RunningSweep {
-  const results = recentResults.getOrInsertComputed(plan.cellsKey, () => new Map());
+  const results = recentResults.get(plan.cellsKey) ?? new Map();
+  recentResults.set(plan.cellsKey, results);
   const key = `${plan.runs.length} ${plan.cellsKey}`;
-  const sweep = recent.getOrInsertComputed(key, () => new RunningSweep(plan, results));
+  const sweep = recent.get(key) ?? new RunningSweep(plan, results);
+  recent.set(key, sweep);
   sweep.show();
   return sweep;
 }
