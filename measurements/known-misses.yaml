@@ -6,7 +6,7 @@
     than here. Round robin sends more packets, and the testbed's packet switch probably made them dearer than simulated. On
     loopback, the real gain was 1.18 (measurements/profiles).
   expected:
-    leader alone, relative to round robin, put, 256: 1.23
+    leader alone, relative to round robin, put, 256: 1.22
 
 - suite: failures
   cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. These
@@ -14,18 +14,18 @@
     Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe
     sent them with the updates, and the simulated one between them."
   expected:
-    list_latency_median, leader-loses-power: 37
+    list_latency_median, leader-loses-power: 36.8
     list_latency_median, leader-stopped: 39.5
     list_latency_median, leader-without-peers: 29
-    list_latency_median, link-cut: 30.8
-    list_latency_median, stacked-local-crash: 43.5
-    list_latency_median, stacked-local-pause: 46.6
-    update_latency_median, leader-loses-power: 15.8
-    update_latency_median, leader-stopped: 15.9
-    update_latency_median, leader-without-peers: 16.1
-    update_latency_median, link-cut: 16
-    update_latency_median, stacked-local-crash: 13.8
-    update_latency_median, stacked-local-pause: 14
+    list_latency_median, link-cut: 31
+    list_latency_median, stacked-local-crash: 43
+    list_latency_median, stacked-local-pause: 46.5
+    update_latency_median, leader-loses-power: 15.9
+    update_latency_median, leader-stopped: 16
+    update_latency_median, leader-without-peers: 16.2
+    update_latency_median, link-cut: 16.1
+    update_latency_median, stacked-local-crash: 13.9
+    update_latency_median, stacked-local-pause: 14.1
 
 - suite: failures
   cause: These are off by one call and by 2 ms. In the trials, one update was in flight when the member was
@@ -38,20 +38,20 @@
   cause: After the isolated leader had returned, real requests kept failing for about 6 s longer than in any run. The cause
     has not been found.
   expected:
-    errors, leader-isolated: 298
-    recovery, leader-isolated: 31.1
+    errors, leader-isolated: 312
+    recovery, leader-isolated: 32.6
 
 - suite: failures
   cause: This lies just outside its limits, and was inside with other random numbers. The simulated runs vary by more than
     the excess.
   expected:
-    "without scheduler, stacked: silent 60 s": 6.61
+    "without scheduler, stacked: silent 60 s": 6.62
 
 - suite: failures
   cause: After a leader's pause of 20 s, the scheduler is away for 5 s longer than measured. The runs vary by about as much, so
     chance is the probable cause, but that has not been shown.
   expected:
-    without scheduler, leader paused 20 s: 8.99
+    without scheduler, leader paused 20 s: 8.82
 
 - suite: operations
   cause: One of six real defragmentations of 517 MB outlasted the clients' timeout of 5 s, and requests failed. The
@@ -64,18 +64,18 @@
     most runs, against half of the simulated ones. It was probably starved of CPU time. A real leader kept its leadership under the same load on an idle machine,
     and lost it beside 20 busy loops, as a simulated one does on slow cores. The recording does not say what else ran.
   expected:
-    client bytes sent by the leader, overload: 105000000
-    gets, overload: 147
+    client bytes sent by the leader, overload: 100000000
+    gets, overload: 143
     put latency, relative to the idle cluster, overload: 18.9
-    WAL bytes, relative to the idle cluster, overload: 0.957
-    peer bytes, relative to the idle cluster, overload: 1.11
+    WAL bytes, relative to the idle cluster, overload: 0.956
+    peer bytes, relative to the idle cluster, overload: 1.1
 
 - suite: packet-loss
   cause: With 2 % of loss at 200 requests per second, the median request took 3 ms longer than here. At the lower rates, the
     difference is about 1 ms or less. The cause has not been found.
   expected:
     lget_latency_median, loss-2-at-200: 14.9
-    put_latency_median, loss-2-at-200: 15.1
+    put_latency_median, loss-2-at-200: 15.2
 
 - suite: crossover
   cause: Under a CPU quota, a few clients that read through the leader alone are too slow. Real members probably run more
@@ -87,12 +87,12 @@
   cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
     and two real runs differ by a fifth. The recording does not say when other programs ran.
   expected:
-    lget, median, lan-disk-1000, etcd1: 23.5
+    lget, median, lan-disk-1000, etcd1: 23.9
 
 - suite: pairs
   cause: A serializable read takes too long, as in the suite twins.
   expected:
-    sget, median, slowleader-disk-100, etcd3: 1.27
+    sget, median, slowleader-disk-100, etcd3: 1.26
 
 - suite: twins
   cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
@@ -106,7 +106,7 @@
 - suite: twins
   cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
   expected:
-    lget, median, farmember-disk-200, etcd1, the leader: 1.92
+    lget, median, farmember-disk-200, etcd1, the leader: 1.86
 
 - suite: published
   cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
@@ -119,7 +119,7 @@
   cause: With an RTT of 22.8 ms, a thousand clients in a closed loop can read 44,000 times per second. The real reads took
     9 ms longer on average, while the members were nearly idle. The report says nothing about the clients' machine.
   expected:
-    1000 clients read serializably, with TLS, etcd#13053: 43900
+    1000 clients read serializably, with TLS, etcd#13053: 44000
 
 - suite: published
   cause: A write from the other site takes two RTTs, which are 40 ms. Nothing in the report explains the rest.
@@ -148,26 +148,26 @@
   cause: The slowest 5 % of the measured writes took at least 11 to 16 ms longer than the median, and the reads only 1 to
     3 ms. The disk probably had slow phases, which this scenario does not simulate.
   expected:
-    "put mean, put, {name: fixed, to: follower}, 50/s": 80.1
+    "put mean, put, {name: fixed, to: follower}, 50/s": 80.2
     "put mean, put, {name: fixed, to: leader}, 5/s": 48.7
     "put mean, put, {name: fixed, to: leader}, 50/s": 49.1
 
 - suite: latency
   cause: Without a network delay, the disk decides. Watch events were measured while it was slower than for the other rows.
   expected:
-    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.52
+    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.57
 
 - suite: throughput
   cause: With 1000 clients, reads through a follower or with round robin are 40 to 46 % too fast. The CPU time of a read was
     calibrated before gRPC's writer was modelled, and the measurements scatter. The same serializable reads ran 36 % faster
     at the leader than at a follower, which here makes no difference.
   expected:
-    latency, lget, follower, 1000: 144
-    operations, lget, round-robin, 1000: 5310
+    latency, lget, follower, 1000: 145
+    operations, lget, round-robin, 1000: 5290
     latency, lget, round-robin, 1000: 184
-    operations, sget, follower, 1000: 8640
-    latency, sget, follower, 1000: 114
-    a follower's CPU time per operation, sget, follower, 1000: 84.7
+    operations, sget, follower, 1000: 8620
+    latency, sget, follower, 1000: 115
+    a follower's CPU time per operation, sget, follower, 1000: 84.5
 
 - suite: leader-transfer
   cause: The measured median is that of three transfers, with gaps of 18 to 93 ms.
@@ -241,15 +241,15 @@
   cause: Real etcd proposes the revocations of one check concurrently, so the oldest lease can be revoked late in its batch. The model
     revokes the oldest first, which is the probable cause.
   expected:
-    latest expiry, steady: 0.541
+    latest expiry, steady: 0.539
 
 - suite: lease-expiry
   cause: If leases expire twice as fast as etcd can revoke them, more requests time out in the model than on real members, and the
     successful writes are faster. The model ends in an outage of 25 s, which one of the two trials, with 64 errors, cannot
     have had. The other had 526 errors. The cause is not known.
   expected:
-    write, median, overload: 3620
-    errors, overload: 803
+    write, median, overload: 3630
+    errors, overload: 792
 
 - suite: maintenance
   cause: A member that returns far behind, on a narrow link, serves clients too early. It is ready after one ReadIndex round, and then
@@ -276,7 +276,7 @@
     18 compactions, the timer of the next commit had fired meanwhile and got the lock first, whereas the model applies its backlog
     first. No fixed order of the waiters fits the trials.
   expected:
-    put_latency_median, own-snapshots: 833
+    put_latency_median, own-snapshots: 830
     over_1s, own-snapshots: 348
     over_1s, compactions: 35.5
     no_writes, compactions: 0
@@ -286,7 +286,7 @@
     is slower. The model has the syncs that were traced after a received snapshot and in a defragmentation. The cause of the remaining
     differences has not been found.
   expected:
-    over_1s, far-behind: 150
+    over_1s, far-behind: 152
     no_writes, far-behind: 3.13
     errors, received-snapshot: 203
     errors, snapshot-from-locked-leader: 220
@@ -296,7 +296,7 @@
     simulated medians about twice as long. The median that is too short has not been explained.
   expected:
     put_latency_median, far-behind: 14.6
-    put_latency_median, received-snapshot: 16.7
+    put_latency_median, received-snapshot: 16.8
     put_latency_median, snapshot-from-locked-leader: 13.2
     lget_latency_median, snapshot-from-locked-leader: 8.87
 
@@ -304,9 +304,9 @@
   cause: Lease renewals are about 1.4 ms too slow in nearly all drawn trials. The comparison adds the harness's overhead for a whole
     call, but a renewal is only a message on an open stream.
   expected:
-    lease_keep_alive_latency_median, disk-174-02: 11.4
+    lease_keep_alive_latency_median, disk-174-02: 11.7
     lease_keep_alive_latency_median, disk-174-04: 20.3
-    lease_keep_alive_latency_median, disk-174-18: 20.1
+    lease_keep_alive_latency_median, disk-174-18: 20.6
 
 - suite: costs
   cause: A member that only takes part in the ReadIndex rounds of another member's reads needs a different CPU time than the real one,

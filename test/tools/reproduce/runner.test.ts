@@ -96,9 +96,9 @@ test.each([
 
 test('a known miss fails when it gets worse and passes when it is fixed', () => {
   const row = throughput.figures.find(({ noEffect }) => noEffect === 1)!;
-  const statuses = [1.06, 1.26, 1.28, 1.6, 3].map((simulated) => judge('throughput', row, simulated).status);
+  const statuses = [1.02, 1.2, 1.22, 1.6, 3].map((simulated) => judge('throughput', row, simulated).status);
   expect(statuses).toEqual(['miss', 'known', 'known', 'ok', 'miss']);
-  expect(judge('throughput', row, 1.26)).toMatchObject({ expected: 1.28, role: 'calibration' });
+  expect(judge('throughput', row, 1.2)).toMatchObject({ expected: 1.22, role: 'calibration' });
 });
 
 test('shareInterval returns the Wilson score interval', () => {
