@@ -44,10 +44,20 @@ export class FrameReader {
     this.queueWork();
   }
 
+  /** Puts all waiting frames into the CPU's queue, ahead of whatever arrives from now on. */
+  queueAll(): void {
+    this.queueUpTo(Number.POSITIVE_INFINITY);
+  }
+
   private queueWork(): void {
+    const { cores } = this.program;
+    const framesElsewhere = this.backlog.frames - this.frames.length;
+    if (cores === 1) this.queueAll();
+    else this.queueUpTo(cores - 1 + framesElsewhere);
+  }
+
+  private queueUpTo(limit: number): void {
     const { program, frames, deferredCostsUs } = this;
-    const framesElsewhere = this.backlog.frames - frames.length;
-    const limit = program.cores > 1 ? program.cores - 1 + framesElsewhere : Number.POSITIVE_INFINITY;
     while (deferredCostsUs.length > 0 && frames.length - deferredCostsUs.length < limit)
       program.run(deferredCostsUs.shift()!, this.onDecoded, undefined);
   }

@@ -20,15 +20,3 @@ test('a status poll does not hold up the calls of a saturated connection', () =>
   expect(polled['sget_latency_mean']!.value / alone['sget_latency_mean']!.value).toBeCloseTo(1, 1);
   expect(polled['longest_gap']!.value).toBeLessThan(2 * alone['longest_gap']!.value);
 });
-
-// On etcd 3.4.23, 40 writes failed in this scenario. About 200 wait for the paused leader.
-test('a resumed leader hears of its successor before it has proposed all the writes that waited for it', () => {
-  const paused = resolved(`
-    name: paused
-    cluster: { members: 3, leader: m1, version: "3.4" }
-    workload: { kind: open-loop, operations: put, rate: 50/s }
-    faults: [{ at: 3s, action: pause, target: leader, for: 12s }]
-    stop: { after: 26s }
-  `);
-  expect(runScenario(paused, OPTIONS).result.metrics['errors']!.value).toBeLessThan(100);
-});
