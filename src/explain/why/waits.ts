@@ -141,8 +141,8 @@ class AttemptFollower {
     const appliedUs = reachedUs(recording.states[member]!.applied, entry, chain.nowUs);
     const obstacles = [
       chain.stopped(member),
-      chain.defragmenting(member),
       chain.writing(member, 'wal'),
+      chain.defragmenting(member),
       chain.writing(member, 'backend'),
     ];
     chain.until(appliedUs, { name: 'execute', member }, ...obstacles);
