@@ -23,7 +23,9 @@ export function verify(scenario: object, ...args: readonly string[]) {
   const [cwd, temporary] = [emptyFolder(), emptyFolder()];
   writeFileSync(join(cwd, 'trial.yaml'), JSON.stringify({ name: 'trial', ...scenario }));
   const all = [MAIN, 'verify', 'trial.yaml', '--replications', '1', '--jobs', '1', '--out', 'out', ...args];
-  const child = spawn(process.execPath, all, { cwd, env: { ...process.env, TMPDIR: temporary } });
+  // Node would keep its compile cache in that folder, which tests expect to be empty afterwards.
+  const env = { ...process.env, TMPDIR: temporary, NODE_DISABLE_COMPILE_CACHE: '1' };
+  const child = spawn(process.execPath, all, { cwd, env });
   let printed = '';
   for (const stream of [child.stdout!, child.stderr!]) {
     stream.on('data', (text) => {
