@@ -43,7 +43,7 @@ test('a slow call long after the faults is not blamed on them, if the run withou
     stop: { after: '54s' },
   });
   const { text } = await invokeOn('run', scenario, '--explain', '--jobs', '1');
-  expect(text).toContain('Eleven API calls took over 100 ms');
+  expect(text).toContain('Twelve API calls took over 100 ms');
   expect(text).toContain('No significant cause of the slow responses');
   expect(text).not.toMatch(/\) caused|would each have caused/);
 });
