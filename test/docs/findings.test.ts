@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { execFile } from '../processes.ts';
 
 const PAGE = readFileSync('docs/studies/found-in-etcd.md', 'utf8');
-const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.mjs .*)$/gm)].map(([, command]) => command!);
+const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.ts .*)$/gm)].map(([, command]) => command!);
 
 const needsStrace = (command: string): boolean => /single-voter|large-backlog/.test(command);
 
