@@ -29,9 +29,10 @@ function bySubject(rows: readonly Measured[]): [subject: string, rows: Measured[
 const cells = (rows: readonly Measured[]): string[] => rows.map(({ value, unit }) => `${rounded(value)} ${unit}`);
 
 function withMethod(table: string, rows: readonly Measured[]): string {
-  const { method, rounds } = rows[0]!;
+  const { method } = rows[0]!;
+  const rounds = [...new Set(rows.map((row) => row.rounds))].join(' and ');
   const names = [...new Set(rows.map(({ benchmark }) => benchmark))].join(' ');
-  const how = rounds === 1 ? 'One round' : `The median of ${rounds} rounds`;
+  const how = rounds === '1' ? 'One round' : `The median of ${rounds} rounds`;
   return `${table}\n\n${how} of \`npm run bench -- ${names}\` on ${method.machine}, with etcdsim ${method.version} and Node ${method.node}.`;
 }
 
