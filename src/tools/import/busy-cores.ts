@@ -10,11 +10,11 @@ import { sum } from 'd3-array';
 import { CPU_COSTS } from '../../scenario/cluster.ts';
 import type { Setting } from '../../scenario/settings.ts';
 import { readExposition } from './exposition.ts';
-import { FSYNC } from './facts/disk.ts';
 import { isNearSaturation } from './facts/leases.ts';
 import type { CpuUse } from './facts/machine.ts';
 import { type ImportedCluster, type ImportOptions, importCluster } from './imported.ts';
 import type { ParsedInput } from './parsed-input.ts';
+import { FSYNC } from './samples.ts';
 import { runTwin } from './twin/twin.ts';
 
 const CPU_TIME = 'process_cpu_seconds_total';

@@ -5,7 +5,8 @@ const LINE =
   /^(?<name>[a-zA-Z_:][\w:]*)(?:\{(?<labels>(?:[^"}]|"(?:[^"\\]|\\.)*")*)\})?\s+(?<value>[^\s#]+)(?:\s+[^\s#]+)?(?:\s+#.*)?$/;
 const LABEL = /(?<name>[a-zA-Z_]\w*)\s*=\s*"(?<value>(?:[^"\\]|\\.)*)"/g;
 /**
- * Parses a /metrics scrape. Lines that are not metrics are skipped, such as what a terminal printed around them.
+ * Parses a /metrics scrape. Lines that are not metrics are skipped, such as what a terminal printed around them. A series counts
+ * once, since a text that was copied from a pager may repeat lines.
  *
  * Source: Prometheus, "Exposition formats".
  */
@@ -14,12 +15,16 @@ export function readExposition(text: string): Samples {
 }
 
 function* metricsIn(lines: readonly string[]): Generator<readonly [string, Labels, number]> {
+  const seen = new Set<string>();
   for (const line of lines) {
     if (line.startsWith('#')) continue;
     const { name, labels = '', value = '' } = LINE.exec(line.trim())?.groups ?? {};
     const number = Number(value);
     // Infinity and NaN are not valid counts.
     if (name === undefined || !Number.isFinite(number)) continue;
+    const series = `${name}{${labels}}`;
+    if (seen.has(series)) continue;
+    seen.add(series);
     yield [name, labelsIn(labels), number];
   }
 }

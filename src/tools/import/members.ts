@@ -9,7 +9,7 @@ import { elapsedBetween, uptimeSec } from './elapsed.ts';
 import { isOfFormerMember, type Membership, membershipOf } from './membership.ts';
 import type { MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.ts';
 import { rosterOf, stem } from './roster.ts';
-import { Samples } from './samples.ts';
+import { FSYNC, Samples } from './samples.ts';
 import { byTime } from './scrape-order.ts';
 
 /** What is known about one member. */
@@ -143,10 +143,12 @@ function increaseOf(given: readonly MemberScrape[]): Increase {
   return { now, gained: now.since(first.samples), isSinceStart: false, seconds, scrapes };
 }
 
-export function isRestarted(before: Samples, now: Samples): boolean {
+function isRestarted(before: Samples, now: Samples): boolean {
   const startOf = (samples: Samples) => samples.value('process_start_time_seconds') ?? 0;
   // The start time is computed from the kernel's boot time, which can change by a second.
-  return Math.abs(startOf(now) - startOf(before)) > 2;
+  if (Math.abs(startOf(now) - startOf(before)) > 2) return true;
+  // A filtered scrape lacks the start time, but within one process no bucket loses values.
+  return !now.since(before).isCumulative(FSYNC);
 }
 
 /**

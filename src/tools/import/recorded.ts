@@ -4,7 +4,7 @@
 
 import { scrapesOf } from './formats/scrape.ts';
 import type { DiskHistory, DiskInterval, ParsedInput, RecordedMetrics } from './parsed-input.ts';
-import { type Labels, Samples } from './samples.ts';
+import { FSYNC, type Labels, Samples } from './samples.ts';
 
 /** A series as a Prometheus recorded it. */
 export interface RecordedSeries {
@@ -64,7 +64,7 @@ export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): reado
 }
 
 /**
- * The increase of the fsync histogram from each sample to the next. An interval in which the count fell (a restart) is skipped.
+ * The increase of the fsync histogram from each sample to the next. An interval in which a count fell (a restart) is skipped.
  */
 export function intervalsIn(series: readonly RecordedSeries[]): readonly DiskInterval[] {
   const fsyncs = series.filter(({ metric }) => metric['__name__']?.startsWith(FSYNC));
@@ -76,11 +76,10 @@ export function intervalsIn(series: readonly RecordedSeries[]): readonly DiskInt
     .filter(({ count }, i, all) => i === 0 || count !== all[i - 1]!.count);
   return snapshots.slice(1).flatMap(({ sec, samples, count }, i) => {
     const before = snapshots[i]!;
-    return count < before.count ? [] : [{ seconds: sec - before.sec, gained: samples.since(before.samples) }];
+    const gained = samples.since(before.samples);
+    return count < before.count || !gained.isCumulative(FSYNC) ? [] : [{ seconds: sec - before.sec, gained }];
   });
 }
-
-const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
 function valuesByTime(series: readonly RecordedSeries[]): ReadonlyMap<number, readonly Value[]> {
   const byTime = new Map<number, Value[]>();

@@ -1,6 +1,9 @@
 import { sum } from 'd3-array';
 import type { HistogramBucket } from '../../engine/index.ts';
 
+/** The histogram of a member's WAL fsyncs. */
+export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
+
 export type Labels = Readonly<Record<string, string>>;
 
 interface Series {
@@ -73,16 +76,22 @@ export class Samples {
    * none.
    */
   histogram(name: string, labels: Labels = {}): readonly HistogramBucket[] {
-    const counts = new Map<number, number>();
-    for (const series of this.series(`${name}_bucket`)) {
-      if (!hasLabels(series.labels, labels)) continue;
-      const bound = series.labels['le'] ?? '+Inf';
-      const upToUs = bound === '+Inf' ? Number.POSITIVE_INFINITY : Math.round(Number(bound) * 1e6);
-      counts.set(upToUs, (counts.get(upToUs) ?? 0) + series.value);
-    }
-    return [...counts]
-      .map(([upToUs, cumulativeCount]) => ({ upToUs, cumulativeCount }))
-      .sort((a, b) => (a.upToUs < b.upToUs ? -1 : 1));
+    return bucketsOf(this.series(`${name}_bucket`).filter((series) => hasLabels(series.labels, labels)));
+  }
+
+  /**
+   * Whether each series of a histogram could have been counted: its bounds are times, and no bucket has fewer values than the one
+   * below it. That also holds for the increase between two scrapes, unless the process has restarted.
+   */
+  isCumulative(name: string): boolean {
+    const buckets = this.series(`${name}_bucket`);
+    return [...Map.groupBy(buckets, ({ labels: { le, ...own } }) => keyOf(own)).values()]
+      .map(bucketsOf)
+      .every((own) =>
+        own.every(
+          ({ upToUs, cumulativeCount }, i) => upToUs >= 0 && cumulativeCount >= (own[i - 1]?.cumulativeCount ?? 0),
+        ),
+      );
   }
 
   /** If a histogram lacks its count and sum, they are derived from the buckets; the sum is approximate. */
@@ -119,6 +128,19 @@ export class Samples {
     });
     return new Samples(new Map(gained));
   }
+}
+
+/** Adds up the series that have the same bound, and sorts the result by bound. */
+function bucketsOf(series: readonly Series[]): readonly HistogramBucket[] {
+  const counts = new Map<number, number>();
+  for (const { labels, value } of series) {
+    const bound = labels['le'] ?? '+Inf';
+    const upToUs = bound === '+Inf' ? Number.POSITIVE_INFINITY : Math.round(Number(bound) * 1e6);
+    counts.set(upToUs, (counts.get(upToUs) ?? 0) + value);
+  }
+  return [...counts]
+    .map(([upToUs, cumulativeCount]) => ({ upToUs, cumulativeCount }))
+    .sort((a, b) => (a.upToUs < b.upToUs ? -1 : 1));
 }
 
 /** Estimates a histogram's sum by placing each observation in the middle of its bucket. */

@@ -1,9 +1,9 @@
 import type { HistogramBucket } from '../../../engine/index.ts';
 import { durationText } from '../../../words/duration.ts';
 import { countText } from '../../../words/number.ts';
-import { FSYNC } from '../facts/disk.ts';
 import type { MeasuredMember } from '../members.ts';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
+import { FSYNC } from '../samples.ts';
 
 /** Source: etcd's FAQ wants 99 % of all fsyncs below 10 ms. */
 const GOOD_P99_US = 10_000;

@@ -12,7 +12,7 @@ import { CPU_COSTS } from '../../../scenario/cluster.ts';
 import { durationText } from '../../../words/duration.ts';
 import { assumed, derived, plain, read } from '../annotated.ts';
 import type { MeasuredMember } from '../members.ts';
-import { FSYNC } from './disk.ts';
+import { FSYNC } from '../samples.ts';
 import type { WrittenStream } from './requests.ts';
 
 export const SIZE = 'etcd_mvcc_db_total_size_in_bytes';

@@ -15,10 +15,8 @@ import { type Annotated, derived, read } from '../annotated.ts';
 import { ownIdOf } from '../member-ids.ts';
 import { type MeasuredMember, memberWith } from '../members.ts';
 import { type DiskHistory, type DiskInterval, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.ts';
-import { Samples } from '../samples.ts';
+import { FSYNC, Samples } from '../samples.ts';
 import { memberCalled, membersInFileName } from '../table-names.ts';
-
-export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
 /** Minimum number of fsyncs for a disk model. */
 const MIN_FSYNCS = 100;
@@ -32,7 +30,7 @@ const IN_MEMORY_US = 250;
 /** The disk of a member, as its fsyncs show it. @returns undefined if there were too few */
 export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
   const buckets = gained.histogram(FSYNC);
-  const count = buckets.at(-1)?.cumulativeCount ?? 0;
+  const count = timedFsyncs(gained);
   if (count < MIN_FSYNCS) return undefined;
   const meanUs = ((gained.value(`${FSYNC}_sum`) ?? 0) * 1e6) / count;
   // A scrape that was filtered for buckets has no sum.
@@ -43,6 +41,13 @@ export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
     measuredDisk(fsyncs, meanUs > 0 && meanUs < IN_MEMORY_US ? 'memory' : 'virtual-disk'),
     `${FSYNC}: ${count} fsyncs${mean}${isFitted ? '; the last bound is fitted to that mean' : ''}`,
   );
+}
+
+/** The number of fsyncs in the histogram; 0 if a filter has removed its bounds, so that it does not show how long they took. */
+function timedFsyncs(samples: Samples): number {
+  const buckets = trimmed(samples.histogram(FSYNC));
+  const hasBound = buckets.some(({ upToUs }) => upToUs > 0 && Number.isFinite(upToUs));
+  return hasBound ? buckets.at(-1)!.cumulativeCount : 0;
 }
 
 /** The longest fsync is at most this multiple of the last bound: 14 minutes, with etcd's buckets. */
@@ -93,7 +98,10 @@ const MIN_SLOW_INTERVALS = 2;
  */
 export function diskWithPhases(member: MeasuredMember, histories: readonly DiskHistory[]): Annotated | undefined {
   const history = histories.find(({ endpoint }) => member.knownAs.includes(endpoint));
-  const intervals = history?.intervals.filter(({ gained }) => fsyncCount(gained) >= MIN_FSYNCS_PER_INTERVAL) ?? [];
+  const intervals =
+    history?.intervals.filter(
+      ({ gained }) => Math.min(fsyncCount(gained), timedFsyncs(gained)) >= MIN_FSYNCS_PER_INTERVAL,
+    ) ?? [];
   if (intervals.length < 5) return undefined;
   const usualSec = median(intervals.map(meanSec));
   const isSlow = (each: DiskInterval) => meanSec(each) > Math.max(SLOW_FACTOR * usualSec, usualSec + SLOW_MARGIN_SEC);
@@ -144,7 +152,7 @@ const millisecondsText = (seconds: number): string => `${Number((seconds * 1000)
 function testIn(input: ParsedInput, members: readonly MeasuredMember[]): readonly DiskTest[] {
   if (input.kind !== 'member-scrape' || ownIdOf(input) !== undefined || memberWith(input, members)) return [];
   const { source, samples } = input;
-  const count = samples.histogram(FSYNC).at(-1)?.cumulativeCount ?? 0;
+  const count = timedFsyncs(samples);
   if (count < MIN_FSYNCS) return [];
   const fsyncs = fsyncsOf(samples);
   const meanUs = ((samples.value(`${FSYNC}_sum`) ?? 0) * 1e6) / count || meanOf({ kind: 'histogram', buckets: fsyncs });

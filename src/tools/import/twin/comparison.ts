@@ -3,10 +3,9 @@
 import { histogramQuantile } from '../../../model/metrics/histogram-quantile.ts';
 import { readExposition } from '../exposition.ts';
 import { SIZE } from '../facts/database.ts';
-import { FSYNC } from '../facts/disk.ts';
 import { isNearSaturation } from '../facts/leases.ts';
 import type { ImportedCluster } from '../imported.ts';
-import type { Labels, Samples } from '../samples.ts';
+import { FSYNC, type Labels, type Samples } from '../samples.ts';
 import type { TwinResult } from './twin.ts';
 
 /** The metrics of a real or a simulated member. */
