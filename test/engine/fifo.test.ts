@@ -37,7 +37,8 @@ describe('a Fifo', () => {
           expect([fifo.length, fifo.peek()]).toEqual([model.length, model[0]]);
         }
       }),
-      { seed, numRuns: 40 },
+      // Few drawn queues get that long.
+      { seed, numRuns: 40, examples: [[[{ push: 5000 }, { shift: 3000 }, { push: 700 }, 'drain']]] },
     );
     for (const count of Object.values(seen)) expect(count).toBeGreaterThan(0);
   });
