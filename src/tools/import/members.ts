@@ -144,11 +144,11 @@ function increaseOf(given: readonly MemberScrape[]): Increase {
 }
 
 function isRestarted(before: Samples, now: Samples): boolean {
-  const startOf = (samples: Samples) => samples.value('process_start_time_seconds') ?? 0;
+  const [earlierSec, laterSec] = [before, now].map((samples) => samples.value('process_start_time_seconds'));
+  // Filtered scrapes lack the start time, but within one process no bucket loses values.
+  if (earlierSec === undefined && laterSec === undefined) return !now.since(before).isCumulative(FSYNC);
   // The start time is computed from the kernel's boot time, which can change by a second.
-  if (Math.abs(startOf(now) - startOf(before)) > 2) return true;
-  // A filtered scrape lacks the start time, but within one process no bucket loses values.
-  return !now.since(before).isCumulative(FSYNC);
+  return Math.abs((laterSec ?? 0) - (earlierSec ?? 0)) > 2;
 }
 
 /**

@@ -1,12 +1,14 @@
 /* Puts the /metrics scrapes of one member in order, even if they have no timestamps. */
 
 import type { MemberScrape } from './parsed-input.ts';
+import { FSYNC } from './samples.ts';
 
 /** Counters that are monotonic within one process. */
 const MONOTONIC_COUNTERS = [
   'process_cpu_seconds_total',
   'go_memstats_alloc_bytes_total',
-  'etcd_disk_wal_fsync_duration_seconds_count',
+  `${FSYNC}_count`,
+  `${FSYNC}_bucket`,
 ];
 
 /** Compares scrapes by timestamp, or else by the start time of the process and then by its counters. */

@@ -1,6 +1,7 @@
 /* Scrapes whose lines were repeated, edited or filtered give the clean file's scenario, or a message that names the cause. */
 
 import { expect, test } from 'vitest';
+import { signsWithoutTime } from '../../../src/tools/import/explain/signs.ts';
 import { importCluster } from '../../../src/tools/import/imported.ts';
 import { intervalsIn } from '../../../src/tools/import/recorded.ts';
 import { FSYNC } from '../../../src/tools/import/samples.ts';
@@ -12,12 +13,36 @@ const imported = (...texts: readonly string[]) =>
 
 const CLEAN = page({ member: 'a', fsyncs: 500, puts: 900 });
 
-test('a line that was copied twice counts once', () => {
-  const lines = CLEAN.trimEnd().split('\n');
-  const { text } = imported(CLEAN);
-  for (const [i, line] of lines.entries()) {
-    if (!line.startsWith('#')) expect(imported(`${lines.toSpliced(i, 0, line).join('\n')}\n`).text, line).toBe(text);
+const WITHOUT_HEADINGS = CLEAN.replace(/^#.*\n/gm, '');
+
+test.each([
+  ['a scrape', CLEAN],
+  ['a scrape without headings', WITHOUT_HEADINGS],
+  ['a scrape of /federate', WITHOUT_HEADINGS.replace(/^(\w+)(?:\{(.*)\})? /gm, '$1{instance="m1:2381",$2} ')],
+])('lines of %s that were copied twice count once', (_, clean) => {
+  const lines = clean.trimEnd().split('\n');
+  const { text } = imported(clean);
+  expect(text).toContain('500 fsyncs, 1.5 ms on average');
+  for (const count of [1, 5]) {
+    for (const i of lines.keys()) {
+      const copied = lines.toSpliced(i, 0, ...lines.slice(i, i + count));
+      expect(imported(`${copied.join('\n')}\n`).text, lines[i]).toBe(text);
+    }
   }
+});
+
+test('a scrape with two values of a series is refused', () => {
+  expect(() => imported(`${CLEAN}${FSYNC}_count 900\n`)).toThrow(`m1.txt: one scrape has ${FSYNC}_count twice`);
+});
+
+test('a damaged histogram that no disk is derived from does no harm', () => {
+  const name = 'etcd_debugging_disk_backend_commit_spill_duration_seconds_bucket';
+  expect(imported(`${CLEAN}${name}{le="0.001"} 9\n${name}{le="+Inf"} 8\n`).text).toBe(imported(CLEAN).text);
+});
+
+test('a bucket that only the later scrape of a process has is no restart', () => {
+  const earlier = CLEAN.replace(/^.*le="0.002".*\n/m, '');
+  expect(() => imported(earlier, page({ member: 'a', fsyncs: 900 }))).toThrow(`the histogram ${FSYNC} is damaged`);
 });
 
 test.each([
@@ -36,14 +61,14 @@ const filtered = (counts: readonly number[]): string =>
   [
     'etcd_server_id{server_id="a1"} 1',
     ...counts.map((count, i) => `${FSYNC}_bucket{le="${BOUNDS[i]}"} ${count}`),
-    `${FSYNC}_count ${counts.at(-1)}\n`,
+    '',
   ].join('\n');
 
 test.each([
   ['all buckets have grown', [400, 900, 1000], [100, 500, 500]],
   ['a bucket has lost values, as after a restart', [900, 950, 1000], [900, 950, 1000]],
 ])('of two filtered scrapes in which %s, the right fsyncs count', (_, later, counted) => {
-  const [member] = imported(filtered([300, 400, 500]), filtered(later)).members;
+  const [member] = imported(filtered(later), filtered([300, 400, 500])).members;
   expect(member!.gained.histogram(FSYNC).map(({ cumulativeCount }) => cumulativeCount)).toEqual(counted);
 });
 
@@ -63,5 +88,11 @@ test("a history skips a restart after which the fsyncs' count is already higher 
 test('a histogram of which only +Inf is left says as little about the disk as none', () => {
   const onlyInfinite = imported(CLEAN.replace(/^.*le="0.*\n/gm, ''));
   expect(onlyInfinite.knowledge).toEqual(imported(CLEAN.replace(/^.*le=.*\n/gm, '')).knowledge);
+  expect(
+    signsWithoutTime(
+      imported(`etcd_server_id{server_id="a1"} 1\netcd_server_has_leader 1\n${FSYNC}_bucket{le="+Inf"} 500\n`).members,
+      [],
+    ),
+  ).toEqual([]);
   expect(onlyInfinite.knowledge).not.toEqual(imported(CLEAN).knowledge);
 });

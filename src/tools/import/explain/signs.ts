@@ -1,6 +1,7 @@
 import type { HistogramBucket } from '../../../engine/index.ts';
 import { durationText } from '../../../words/duration.ts';
 import { countText } from '../../../words/number.ts';
+import { timedFsyncs } from '../facts/disk.ts';
 import type { MeasuredMember } from '../members.ts';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.ts';
 import { FSYNC } from '../samples.ts';
@@ -22,7 +23,7 @@ export function signsWithoutTime(
   return [
     ...untimed.flatMap(({ name, now }) => {
       const buckets = now.histogram(FSYNC);
-      const count = buckets.at(-1)?.cumulativeCount ?? 0;
+      const count = timedFsyncs(now);
       if (count < MIN_FSYNCS) return [];
       const meanUs = (1e6 * (now.withTotals().value(`${FSYNC}_sum`) ?? 0)) / count;
       return `${diskText(`The disk of ${name}`, buckets, meanUs)}\nThe histogram counts since the member's start, and does not say when.`;

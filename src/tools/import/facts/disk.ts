@@ -7,10 +7,12 @@
 
 import { dirname } from 'node:path';
 import { greatest, sum } from 'd3-array';
+import { UsageError } from '../../../cli/failure.ts';
 import { type HistogramBucket, meanUs as meanOf } from '../../../engine/index.ts';
 import { median } from '../../../run/statistics/statistics.ts';
 import { measuredDisk } from '../../../scenario/disks.ts';
 import { durationText } from '../../../words/duration.ts';
+import { listed } from '../../../words/list.ts';
 import { type Annotated, derived, read } from '../annotated.ts';
 import { ownIdOf } from '../member-ids.ts';
 import { type MeasuredMember, memberWith } from '../members.ts';
@@ -26,6 +28,20 @@ const MIN_FSYNCS = 100;
  * needs this long in CPU time alone. The limit allows for in-memory fsyncs that have to wait for a core.
  */
 const IN_MEMORY_US = 250;
+
+/** No disk can be derived from a histogram that etcd cannot have counted, in one scrape or between two. */
+export function refuseDamagedFsyncs(parsedInputs: readonly ParsedInput[], members: readonly MeasuredMember[]): void {
+  const damaged = [
+    ...inputsOfKind(parsedInputs, 'member-scrape').map((scrape) => ({ samples: scrape.samples, scrapes: [scrape] })),
+    ...members.map(({ gained, scrapes }) => ({ samples: gained, scrapes })),
+  ].find(({ samples }) => !samples.isCumulative(FSYNC));
+  if (damaged === undefined) return;
+  const sources = listed([...new Set(damaged.scrapes.map(({ source }) => source))]);
+  throw new UsageError(
+    `${sources}: the histogram ${FSYNC} is damaged: expected a number as each bound, and counts that never fall`,
+    'get these metrics again, with all lines of the histogram',
+  );
+}
 
 /** The disk of a member, as its fsyncs show it. @returns undefined if there were too few */
 export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
@@ -44,7 +60,7 @@ export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
 }
 
 /** The number of fsyncs in the histogram; 0 if a filter has removed its bounds, so that it does not show how long they took. */
-function timedFsyncs(samples: Samples): number {
+export function timedFsyncs(samples: Samples): number {
   const buckets = trimmed(samples.histogram(FSYNC));
   const hasBound = buckets.some(({ upToUs }) => upToUs > 0 && Number.isFinite(upToUs));
   return hasBound ? buckets.at(-1)!.cumulativeCount : 0;

@@ -1,5 +1,5 @@
 import { isObject } from '../../../engine/shape.ts';
-import { readSeries } from '../exposition.ts';
+import { readSeries, withoutOverlaps } from '../exposition.ts';
 import type { Gap, ParsedInput } from '../parsed-input.ts';
 import { type RecordedSeries, recordedIn } from '../recorded.ts';
 import type { InputFormat } from './format.ts';
@@ -33,7 +33,9 @@ export function warningsIn(text: string, source: string): readonly Gap[] {
 export function seriesIn(text: string): readonly RecordedSeries[] | undefined {
   if (/^\s*[{[]/.test(text)) return jsonSeries(text);
   if (/^\S.* =>/m.test(text) && /@\[\d+(?:\.\d+)?\]/.test(text)) return promtoolSeries(text);
-  return /^(?:etcd|grpc_server|process)_\w+\{.*\binstance="/m.test(text) ? federatedSeries(text) : undefined;
+  return /^(?:etcd|grpc_server|process)_\w+\{.*\binstance="/m.test(text)
+    ? federatedSeries(withoutOverlaps(text))
+    : undefined;
 }
 
 /** Parses the API's response, or promtool's JSON, which is only the response's `data.result`. */

@@ -4,7 +4,7 @@
  */
 
 import { UsageError } from '../../../cli/failure.ts';
-import { readExposition } from '../exposition.ts';
+import { readExposition, withoutOverlaps } from '../exposition.ts';
 import type { ApiserverScrape, MemberScrape } from '../parsed-input.ts';
 import type { Samples } from '../samples.ts';
 import type { InputFormat } from './format.ts';
@@ -16,9 +16,10 @@ export const scrapeFormat: InputFormat = {
   read(text, source) {
     // An `instance` label means that this comes from a Prometheus, which is another format.
     if (/^(?:etcd|process)_\w+\{.*\binstance="/m.test(text)) return undefined;
-    const found = byFile(text.replace(PROGRESS_METER, ''), source).flatMap((file) =>
+    const found = byFile(withoutOverlaps(text.replace(PROGRESS_METER, '')), source).flatMap((file) =>
       splitScrapes(file.text).flatMap((scrape) => {
         const { whole, warning } = withoutTruncation(scrape, file.source);
+        refuseRepeatedSeries(whole, file.source);
         const atSec = timeOf(scrape);
         return scrapesOf(readExposition(whole), file.source).map((each, i) => ({
           ...each,
@@ -68,6 +69,9 @@ function byFile(text: string, source: string): readonly { readonly source: strin
   return [...files].map(([file, lines]) => ({ source: file, text: lines.join('') }));
 }
 
+/** The name and the labels at the start of a line, for the metrics that `import` reads. */
+const SERIES = /^(?:apiserver|etcd|go|grpc|process)_\w+(?:\{.*\})? /;
+
 /**
  * Splits concatenated scrapes. A new scrape begins where a heading repeats, even in the middle of a line. In a text without
  * headings, it begins where a series repeats.
@@ -77,7 +81,7 @@ function splitScrapes(text: string): readonly string[] {
   const scrapes: string[][] = [[]];
   let seen = new Set<string>();
   for (const part of text.split(hasHeadings ? /(?=# (?:HELP|TYPE) [\w:]+ )/ : /^/m)) {
-    const key = (hasHeadings ? /^# \w+ [\w:]+ / : /^(?:etcd|go|process)_\w+(?:\{.*\})? /).exec(part)?.[0];
+    const key = (hasHeadings ? /^# \w+ [\w:]+ / : SERIES).exec(part)?.[0];
     if (key !== undefined && seen.has(key)) {
       scrapes.push([]);
       seen = new Set();
@@ -86,6 +90,19 @@ function splitScrapes(text: string): readonly string[] {
     scrapes.at(-1)!.push(part);
   }
   return scrapes.map((parts) => parts.join(''));
+}
+
+/** A process reports each series once. Adding up two values, or choosing one, would be a guess. */
+function refuseRepeatedSeries(scrape: string, source: string): void {
+  const seen = new Set<string>();
+  for (const line of scrape.split('\n')) {
+    const series = SERIES.exec(line)?.[0].trimEnd();
+    if (series === undefined) continue;
+    if (seen.has(series)) {
+      throw new UsageError(`${source}: one scrape has ${series} twice`, 'save each scrape in a file of its own');
+    }
+    seen.add(series);
+  }
 }
 
 /** Any of these shows that a scrape is a member's. People also paste only one of the two histograms. */
