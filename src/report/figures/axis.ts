@@ -138,7 +138,8 @@ function logValueAxis(estimates: readonly Estimated[], [lowestValue, highestValu
   const limits: Ends = [lowestValue / furthestShown(1), furthestShown(highestValue)];
   const shown = estimates.flatMap(intervalOf).map((end) => clampTo(limits, end));
   const [lowest, highest] = extent([...shown, ...includes, origin].filter((value) => value > 0)) as Ends;
-  const low = ROUND_NUMBERS.findLast((each) => each <= lowest) ?? lowest;
+  // The line at 1 must not be mistaken for the plot's edge.
+  const low = ROUND_NUMBERS.findLast((each) => each <= lowest && each !== origin) ?? lowest;
   const high = ROUND_NUMBERS.find((each) => each > highest) ?? highest;
   const axis = { ends: [low, high], isLogarithmic: true, label: labelOf(options), hasGrid: true, origin } as const;
   const all = withUnit(logTicksBetween(low, high).map(plainTick), options);

@@ -91,6 +91,11 @@ describe('the ratios of a sweep', () => {
   });
 });
 
+test('a log axis begins below 1 for ratios that are all above it, and at 1 for other values', () => {
+  const lowEnd = (origin: number) => valueAxis([[1], [40]], { label: '', isLogarithmic: true, origin }).ends[0];
+  expect([lowEnd(1), lowEnd(0)]).toEqual([0.5, 1]);
+});
+
 test('a bar chart in paper format names the varied setting', () => {
   const sweep = madeUpSweep({ 'cluster.raft.pre-vote': ['true', 'false'] }, (_, i) => ({ wait_mean: 10 + i }));
   expect(paperSvg(sweepFigure(sweep)!)).toMatch(/>Pre vote</);
