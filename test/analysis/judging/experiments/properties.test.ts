@@ -1,9 +1,10 @@
 // @module-tag long
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { amountOf } from '../../../../src/analysis/judging/experiments/damage.ts';
+import { amountOf, exceeds } from '../../../../src/analysis/judging/experiments/damage.ts';
 import {
   ALL_SEEDS,
+  CHANCE_SEEDS,
   runInvestigation,
   type Subset,
   withFaults,
@@ -26,6 +27,8 @@ const ACTIONS = [
   'packet-loss, ratio: 0.2',
   'message-duplication',
 ];
+
+const BY_CHANCE = /packet-loss|slow-disk|egress-delay|message-duplication/;
 
 /** One to four faults at distinct times. */
 const faultLines = fc
@@ -86,10 +89,49 @@ test.each(SEEDS)(
             .map(([none, some, whole]) => some - none >= (whole - none) / 2);
           // As in the search, two seeds that agree are enough.
           const isReproduced = (reached[0] && reached[1]) || 2 * reached.filter(Boolean).length > reached.length;
-          expect(isReproduced, `${damage.kind} at ${damage.fromUs}`).toBe(true);
+          if (isReproduced) continue;
+
+          // Beside a fault that works by chance, the others may shift the random numbers. They must not add to the damage reliably.
+          const where = `${damage.kind} at ${damage.fromUs}`;
+          expect(lines.join(), where).toMatch(BY_CHANCE);
+          const worse = CHANCE_SEEDS.filter((each) =>
+            exceeds(damage.kind, amountOf(run(all, each), damage), amountOf(run(blamed, each), damage)),
+          );
+          expect(worse.length, where).toBeLessThan(9);
         }
       }),
       { seed, numRuns: RUNS, endOnFailure: true },
     );
   },
 );
+
+test.each([
+  {
+    name: 'a crash that triples the failures beside a slow disk',
+    seed: 5,
+    lines: [
+      '{ at: 3200ms, target: m1, for: 3s, action: slow-disk, extra: 300ms }',
+      '{ at: 4400ms, target: follower, for: 3s, action: crash }',
+    ],
+  },
+  {
+    name: 'the first of two packet losses that each add about half of the latency',
+    seed: 11,
+    lines: [
+      '{ at: 4500ms, target: follower, for: 1s, action: packet-loss, ratio: 0.2 }',
+      '{ at: 1400ms, target: m2, for: 2s, action: packet-loss, ratio: 0.2 }',
+    ],
+  },
+  {
+    name: 'a partition that doubles the slow requests of a packet loss, beside a crash that adds less',
+    seed: 84,
+    lines: [
+      '{ at: 4800ms, target: follower, for: 2s, action: packet-loss, ratio: 0.2 }',
+      '{ at: 4600ms, target: m3, for: 3s, action: partition }',
+      '{ at: 4000ms, target: m2, for: 1s, action: egress-delay, delay: 150ms }',
+      '{ at: 4500ms, target: m3, for: 1s, action: crash }',
+    ],
+  },
+])('$name is a joint cause', ({ lines, seed }) => {
+  expect(investigated(lines, seed).effects[1]).toBe('joint');
+});
