@@ -31,8 +31,12 @@ test.each([
   }
 });
 
+test('a scrape with some of its own lines appended gives the same scenario', () => {
+  expect(imported(`${CLEAN}$ grep sum m1.txt\n${FSYNC}_sum 0.75\n`).text).toBe(imported(CLEAN).text);
+});
+
 test('a scrape with two values of a series is refused', () => {
-  expect(() => imported(`${CLEAN}${FSYNC}_count 900\n`)).toThrow(`m1.txt: one scrape has ${FSYNC}_count twice`);
+  expect(() => imported(`${CLEAN}${FSYNC}_count 900\n`)).toThrow(`m1.txt: one scrape has two values of ${FSYNC}_count`);
 });
 
 test('a damaged histogram that no disk is derived from does no harm', () => {
@@ -40,8 +44,8 @@ test('a damaged histogram that no disk is derived from does no harm', () => {
   expect(imported(`${CLEAN}${name}{le="0.001"} 9\n${name}{le="+Inf"} 8\n`).text).toBe(imported(CLEAN).text);
 });
 
-test('a bucket that only the later scrape of a process has is no restart', () => {
-  const earlier = CLEAN.replace(/^.*le="0.002".*\n/m, '');
+test.each(['0.002', '+Inf'])('a pair of scrapes is refused if the earlier lacks the bucket %s', (bound) => {
+  const earlier = CLEAN.replace(`${FSYNC}_bucket{le="${bound}"} 500\n`, '');
   expect(() => imported(earlier, page({ member: 'a', fsyncs: 900 }))).toThrow(`the histogram ${FSYNC} is damaged`);
 });
 

@@ -31,16 +31,21 @@ const IN_MEMORY_US = 250;
 
 /** No disk can be derived from a histogram that etcd cannot have counted, in one scrape or between two. */
 export function refuseDamagedFsyncs(parsedInputs: readonly ParsedInput[], members: readonly MeasuredMember[]): void {
-  const damaged = [
-    ...inputsOfKind(parsedInputs, 'member-scrape').map((scrape) => ({ samples: scrape.samples, scrapes: [scrape] })),
-    ...members.map(({ gained, scrapes }) => ({ samples: gained, scrapes })),
-  ].find(({ samples }) => !samples.isCumulative(FSYNC));
+  const scrape = inputsOfKind(parsedInputs, 'member-scrape').find(({ samples }) => !samples.isCumulative(FSYNC));
+  const damaged = scrape === undefined ? members.find(hasDamagedIncrease)?.scrapes : [scrape];
   if (damaged === undefined) return;
-  const sources = listed([...new Set(damaged.scrapes.map(({ source }) => source))]);
+  const sources = listed([...new Set(damaged.map(({ source }) => source))]);
   throw new UsageError(
-    `${sources}: the histogram ${FSYNC} is damaged: expected a number as each bound, and counts that never fall`,
+    `${sources}: the histogram ${FSYNC} is damaged: expected the same numbers as bounds in each scrape, and counts that never fall`,
     'get these metrics again, with all lines of the histogram',
   );
+}
+
+/** A bucket that the earlier scrape lacks counts from 0. The counts then fall after it, unless it is the last. */
+function hasDamagedIncrease({ gained, scrapes, isSinceStart }: MeasuredMember): boolean {
+  if (isSinceStart) return false;
+  const lastBoundUs = (samples: Samples): number => samples.histogram(FSYNC).at(-1)?.upToUs ?? Number.NaN;
+  return !gained.isCumulative(FSYNC) || lastBoundUs(scrapes[0]!.samples) < lastBoundUs(gained);
 }
 
 /** The disk of a member, as its fsyncs show it. @returns undefined if there were too few */

@@ -1,5 +1,5 @@
 import { isObject } from '../../../engine/shape.ts';
-import { readSeries, withoutOverlaps } from '../exposition.ts';
+import { readSeries } from '../exposition.ts';
 import type { Gap, ParsedInput } from '../parsed-input.ts';
 import { type RecordedSeries, recordedIn } from '../recorded.ts';
 import type { InputFormat } from './format.ts';
@@ -33,9 +33,7 @@ export function warningsIn(text: string, source: string): readonly Gap[] {
 export function seriesIn(text: string): readonly RecordedSeries[] | undefined {
   if (/^\s*[{[]/.test(text)) return jsonSeries(text);
   if (/^\S.* =>/m.test(text) && /@\[\d+(?:\.\d+)?\]/.test(text)) return promtoolSeries(text);
-  return /^(?:etcd|grpc_server|process)_\w+\{.*\binstance="/m.test(text)
-    ? federatedSeries(withoutOverlaps(text))
-    : undefined;
+  return /^(?:etcd|grpc_server|process)_\w+\{.*\binstance="/m.test(text) ? federatedSeries(text) : undefined;
 }
 
 /** Parses the API's response, or promtool's JSON, which is only the response's `data.result`. */
@@ -79,7 +77,8 @@ function promtoolSeries(text: string): readonly RecordedSeries[] {
 /** Parses `name{instance="..."} VALUE TIME`. The time is in ms, or in seconds in OpenMetrics, which ends with `# EOF`. */
 function federatedSeries(text: string): readonly RecordedSeries[] {
   const isInSeconds = /^# EOF\s*$/.test(text.slice(text.lastIndexOf('\n#') + 1));
-  return text.split('\n').flatMap((line): RecordedSeries[] => {
+  // A repeated line counts once.
+  return [...new Set(text.split('\n'))].flatMap((line): RecordedSeries[] => {
     const [, series, value = '', time = '0'] = /^([a-z]\w*\{.*\}) (\S+)(?: ([\d.]+))?\s*$/.exec(line) ?? [];
     if (series === undefined || !Number.isFinite(Number(value))) return [];
     const [name, labels] = readSeries(series);

@@ -4,7 +4,7 @@
  */
 
 import { UsageError } from '../../../cli/failure.ts';
-import { readExposition, withoutOverlaps } from '../exposition.ts';
+import { readExposition } from '../exposition.ts';
 import type { ApiserverScrape, MemberScrape } from '../parsed-input.ts';
 import type { Samples } from '../samples.ts';
 import type { InputFormat } from './format.ts';
@@ -19,9 +19,10 @@ export const scrapeFormat: InputFormat = {
     const found = byFile(withoutOverlaps(text.replace(PROGRESS_METER, '')), source).flatMap((file) =>
       splitScrapes(file.text).flatMap((scrape) => {
         const { whole, warning } = withoutTruncation(scrape, file.source);
-        refuseRepeatedSeries(whole, file.source);
+        const scrapes = scrapesOf(readExposition(whole), file.source);
+        if (scrapes.length > 0) refuseConflictingValues(whole, file.source);
         const atSec = timeOf(scrape);
-        return scrapesOf(readExposition(whole), file.source).map((each, i) => ({
+        return scrapes.map((each, i) => ({
           ...each,
           atSec,
           ...(i === 0 && { warning }),
@@ -69,6 +70,28 @@ function byFile(text: string, source: string): readonly { readonly source: strin
   return [...files].map(([file, lines]) => ({ source: file, text: lines.join('') }));
 }
 
+/** The most lines that two screens of a pager have in common. */
+const MAX_OVERLAP = 100;
+
+/** Removes lines that directly repeat the lines before them, as in a text that was copied screen by screen. They begin no new scrape. */
+function withoutOverlaps(text: string): string {
+  const lines = text.split('\n');
+  const kept: string[] = [];
+  const lastPlace = new Map<string, number>();
+  for (let i = 0; i < lines.length;) {
+    const line = lines[i]!;
+    const from = lastPlace.get(line) ?? Number.NEGATIVE_INFINITY;
+    const count = kept.length - from;
+    if (line !== '' && count <= MAX_OVERLAP && kept.slice(from).every((each, k) => each === lines[i + k])) {
+      i += count;
+    } else {
+      lastPlace.set(line, kept.push(line) - 1);
+      i++;
+    }
+  }
+  return kept.join('\n');
+}
+
 /** The name and the labels at the start of a line, for the metrics that `import` reads. */
 const SERIES = /^(?:apiserver|etcd|go|grpc|process)_\w+(?:\{.*\})? /;
 
@@ -93,13 +116,16 @@ function splitScrapes(text: string): readonly string[] {
 }
 
 /** A process reports each series once. Adding up two values, or choosing one, would be a guess. */
-function refuseRepeatedSeries(scrape: string, source: string): void {
+function refuseConflictingValues(scrape: string, source: string): void {
   const seen = new Set<string>();
-  for (const line of scrape.split('\n')) {
+  for (const line of new Set(scrape.split('\n'))) {
     const series = SERIES.exec(line)?.[0].trimEnd();
     if (series === undefined) continue;
     if (seen.has(series)) {
-      throw new UsageError(`${source}: one scrape has ${series} twice`, 'save each scrape in a file of its own');
+      throw new UsageError(
+        `${source}: one scrape has two values of ${series}`,
+        'save each scrape in a file of its own',
+      );
     }
     seen.add(series);
   }
