@@ -82,7 +82,7 @@ test.each(SEEDS)(
         const all = [...lines.keys()];
         const blamed = all.filter((fault) => effects[fault] !== 'none');
         const runs = ALL_SEEDS.map((each) => [[], blamed, all].map((subset) => run(subset, each)));
-        for (const { damage } of findings.explanations.filter(({ source }) => source === 'faults')) {
+        for (const { damage, subsets } of findings.explanations.filter(({ source }) => source === 'faults')) {
           const amounts = runs.map((three) => three.map((each) => amountOf(each, damage)) as [number, number, number]);
           const reached = amounts
             .filter(([none, , whole]) => whole > none)
@@ -91,9 +91,15 @@ test.each(SEEDS)(
           const isReproduced = (reached[0] && reached[1]) || 2 * reached.filter(Boolean).length > reached.length;
           if (isReproduced) continue;
 
-          // Beside a fault that works by chance, the others may shift the random numbers. They must not add to the damage reliably.
+          // Beside a cause that works by chance, the others may shift the random numbers. They must not add to the damage reliably.
           const where = `${damage.kind} at ${damage.fromUs}`;
-          expect(lines.join(), where).toMatch(BY_CHANCE);
+          expect(
+            subsets
+              .flat()
+              .map((fault) => lines[fault])
+              .join(),
+            where,
+          ).toMatch(BY_CHANCE);
           const worse = CHANCE_SEEDS.filter((each) =>
             exceeds(damage.kind, amountOf(run(all, each), damage), amountOf(run(blamed, each), damage)),
           );
