@@ -153,6 +153,8 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     await expectText(page, `${SWEEP} code`).toContain('delay=0ms..60ms');
     await expect.poll(() => page.url()).not.toContain('draft');
     await page.reload();
+    await page.locator('[data-ready]').waitFor({ state: 'attached' });
+    await expectText(page, `${SWEEP} code`).toContain('delay=0ms..60ms');
     await press(page, 'YAML');
     await page.getByRole('textbox', { name: 'the scenario as YAML' }).fill(WRITES + CRASH);
     await expect.poll(() => sweepOf(page).getByLabel('Runs each').inputValue()).toBe('20');
