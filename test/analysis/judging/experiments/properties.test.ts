@@ -28,7 +28,8 @@ const ACTIONS = [
   'message-duplication',
 ];
 
-const BY_CHANCE = /packet-loss|slow-disk|egress-delay|message-duplication/;
+/** The actions whose damage depends on the timing of single requests. */
+const BY_CHANCE = /packet-loss|slow-disk/;
 
 /** One to four faults at distinct times. */
 const faultLines = fc
@@ -121,7 +122,7 @@ test.each([
     ],
   },
   {
-    name: 'the first of two packet losses that each add about half of the latency',
+    name: 'the earlier of two packet losses that each add about half of the latency',
     seed: 11,
     lines: [
       '{ at: 4500ms, target: follower, for: 1s, action: packet-loss, ratio: 0.2 }',
