@@ -29,19 +29,19 @@ const MIN_FSYNCS = 100;
  */
 const IN_MEMORY_US = 250;
 
-/** No disk can be derived from a histogram that etcd cannot have counted, in one scrape or between two. */
+/** Throws a UsageError if a scrape's histogram of fsyncs is inconsistent, or does not match the member's earlier scrape. */
 export function refuseDamagedFsyncs(parsedInputs: readonly ParsedInput[], members: readonly MeasuredMember[]): void {
   const scrape = inputsOfKind(parsedInputs, 'member-scrape').find(({ samples }) => !samples.isCumulative(FSYNC));
   const damaged = scrape === undefined ? members.find(hasDamagedIncrease)?.scrapes : [scrape];
   if (damaged === undefined) return;
   const sources = listed([...new Set(damaged.map(({ source }) => source))]);
   throw new UsageError(
-    `${sources}: the histogram ${FSYNC} is damaged: expected the same numbers as bounds in each scrape, and counts that never fall`,
+    `${sources}: the histogram ${FSYNC} is damaged: expected numeric bounds that are the same in every scrape, and counts that never fall`,
     'get these metrics again, with all lines of the histogram',
   );
 }
 
-/** A bucket that the earlier scrape lacks counts from 0. The counts then fall after it, unless it is the last. */
+/** If the earlier scrape lacks a bucket, its increase is too high. The next bucket reveals that, so the last needs its own check. */
 function hasDamagedIncrease({ gained, scrapes, isSinceStart }: MeasuredMember): boolean {
   if (isSinceStart) return false;
   const lastBoundUs = (samples: Samples): number => samples.histogram(FSYNC).at(-1)?.upToUs ?? Number.NaN;

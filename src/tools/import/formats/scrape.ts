@@ -70,10 +70,13 @@ function byFile(text: string, source: string): readonly { readonly source: strin
   return [...files].map(([file, lines]) => ({ source: file, text: lines.join('') }));
 }
 
-/** The most lines that two screens of a pager have in common. */
+/** The longest overlap that is looked for, in lines. It is meant to exceed the height of a terminal. */
 const MAX_OVERLAP = 100;
 
-/** Removes lines that directly repeat the lines before them, as in a text that was copied screen by screen. They begin no new scrape. */
+/**
+ * Removes lines that directly repeat the lines before them, as in a text that was copied screen by screen. `splitScrapes` would
+ * mistake them for the start of another scrape.
+ */
 function withoutOverlaps(text: string): string {
   const lines = text.split('\n');
   const kept: string[] = [];
