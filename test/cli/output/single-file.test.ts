@@ -10,8 +10,8 @@ import { HAS_SYMLINKS } from '../../platform.ts';
 import { contentOf, emptyFolder, inFolder, invoke } from '../invoke.ts';
 
 const RELEASED = resolve('test/released');
-const MEMBERS = join(RELEASED, '2.1.0-beb1b9aa/members.txt');
-const WINDOWS = join(RELEASED, '2.1.0-beb1b9aa/stored/data-set/windows.csv');
+const MEMBERS = join(RELEASED, '2.2.0-5d44d94e/members.txt');
+const WINDOWS = join(RELEASED, '2.2.0-5d44d94e/stored/data-set/windows.csv');
 const RUN = ['run', 'hello', '--set', 'stop.after=2s'];
 const IMPORT = ['import', MEMBERS, '--no-run'];
 const TRAIN = ['forecast', 'train', '--model', 'threshold-rule', '--data', WINDOWS];
