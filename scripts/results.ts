@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, sta
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { RULE_SWEEPS } from './docs/published-rules.ts';
+import { RULE_SWEEPS } from './docs/rule-sweeps.ts';
 import { recordTranscripts } from './docs/transcripts.ts';
 import { outdatedPages, writePages } from './docs.ts';
 import { recordDetection } from './forecast-detection.ts';

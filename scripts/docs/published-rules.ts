@@ -1,10 +1,10 @@
 // Published rules about etcd, each with its source and the sweep that tests it. docs/studies/rules.md is generated from this list.
 //
-// To add a rule, add an entry to RULES. A new scenario goes into scenarios/rules/, and its metrics into RULE_SWEEPS.
+// To add a rule, add an entry to RULES. A new scenario goes into scenarios/rules/, and its metrics into rule-sweeps.ts.
 
-import { type Figures, inMs, type RuleOutcome, type RuleScenario } from './rule-outcomes.ts';
+import { type Figures, inMs, type RuleOutcome } from './rule-outcomes.ts';
+import type { RuleScenario, ShownMetric } from './rule-sweeps.ts';
 import type { Criterion } from './rule-verdict.ts';
-import type { ShownMetric } from './rules.ts';
 
 export type RuleSource = readonly [name: string, url: string];
 
@@ -46,29 +46,6 @@ export interface PublishedRule {
   /** What the results say about the rule. Each sentence comes with the condition under which it is true, which a test checks. */
   readonly because: readonly (readonly [sentence: string, isTrue: (at: FiguresAt) => boolean])[];
 }
-
-const KUBERNETES = [
-  'api_latency_p99',
-  'api_latency_median',
-  'pod_start_median',
-  'api_calls_failed',
-  'leases_lost',
-  'leader_changes',
-] as const;
-const REQUESTS = ['put_latency_p99', 'put_latency_median', 'errors', 'leader_changes', 'longest_gap'] as const;
-
-/** The scenarios in scenarios/rules/, each with the metrics that are kept in results/rules/. The first metric is plotted. */
-export const RULE_SWEEPS = {
-  'round-trip-time': KUBERNETES,
-  jitter: [...REQUESTS, 'lget_latency_p99'],
-  'heartbeat-interval': [...REQUESTS, 'cpu_m1'],
-  'election-timeout': ['leader_changes', ...REQUESTS.filter((name) => name !== 'leader_changes')],
-  'leader-dies': ['longest_gap', 'leader_changes'],
-  'slow-disk': [...KUBERNETES, 'fsync_p99_m1', 'commit_p99_m1'],
-  'check-perf': ['check_passed', 'benchmark_average', 'benchmark_slowest', 'fsync_p99_m1'],
-  members: [...REQUESTS.filter((name) => name !== 'longest_gap'), 'longest_gap'],
-  'database-size': ['leases_lost', 'api_calls_failed', 'without_controller_manager', 'operation_time_defragment_m1'],
-} as const;
 
 const TUNING: RuleSource = ['etcd, tuning', 'https://etcd.io/docs/v3.6/tuning/'];
 const FAQ: RuleSource = ['etcd, FAQ', 'https://etcd.io/docs/v3.6/faq/'];

@@ -2,10 +2,8 @@
 
 import { parse } from 'yaml';
 import type { SweepRow } from '../../src/run/result.ts';
-import type { RULE_SWEEPS } from './published-rules.ts';
 import { readJson } from './results.ts';
-
-export type RuleScenario = keyof typeof RULE_SWEEPS;
+import type { RULE_SWEEPS, RuleScenario } from './rule-sweeps.ts';
 
 /** The mean of each metric. A sweep has only the metrics that RULE_SWEEPS lists for it. */
 export type Figures = Readonly<Record<(typeof RULE_SWEEPS)[RuleScenario][number], number>>;

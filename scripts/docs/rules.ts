@@ -2,7 +2,8 @@
 
 import { type FiguresAt, type PublishedRule, RULES, type RuleSource } from './published-rules.ts';
 import { markdownTable } from './results.ts';
-import { inMs, nearestTo, outcomesOf, type RuleOutcome, type RuleScenario } from './rule-outcomes.ts';
+import { inMs, nearestTo, outcomesOf, type RuleOutcome } from './rule-outcomes.ts';
+import { type RuleScenario, SHOWN, type ShownMetric, seconds } from './rule-sweeps.ts';
 import { type Assessment, CRITERIA, missed, type RuleVerdict, togetherOf, verdictOn } from './rule-verdict.ts';
 
 type JudgedOutcome = RuleOutcome & Assessment;
@@ -26,25 +27,6 @@ interface JudgedRule extends PublishedRule {
 
 /** Measured quantities are never exactly at a rule's limit: 12 ms counts as 10 ms. */
 const AT_LIMIT = 1.3;
-
-const seconds = (ms: number): string => (ms < 1000 ? `${Number(ms.toPrecision(2))} ms` : `${(ms / 1000).toFixed(1)} s`);
-const count =
-  (singular: string, plural: string) =>
-  (value: number): string =>
-    value === 0
-      ? `no ${plural}`
-      : `${value < 10 ? Number(value.toFixed(1)) : Math.round(value)} ${value === 1 ? singular : plural}`;
-
-/** How the tables name a metric, and how they print it. */
-const SHOWN = {
-  api_latency_p99: ['API call p99', seconds],
-  put_latency_p99: ['write p99', seconds],
-  longest_gap: ['longest time without writes', seconds],
-  leader_changes: ['spurious elections', count('election', 'elections')],
-  leases_lost: ['leases lost by controllers', count('lease', 'leases')],
-} as const;
-
-export type ShownMetric = keyof typeof SHOWN;
 
 const withUnit = (value: number, unit: string): string => {
   const rounded = Number(value.toPrecision(2));

@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { RULE_SWEEPS, RULES } from '../../scripts/docs/published-rules.ts';
+import { RULES } from '../../scripts/docs/published-rules.ts';
+import { RULE_SWEEPS } from '../../scripts/docs/rule-sweeps.ts';
 import { togetherOf, verdictOn } from '../../scripts/docs/rule-verdict.ts';
 import { figuresOf, judged } from '../../scripts/docs/rules.ts';
 import { runScenario } from '../../src/run/index.ts';
