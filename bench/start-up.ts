@@ -1,5 +1,5 @@
 // Compares the cost of short commands with an empty Node process, and counts the modules that they load. The module count
-// does not depend on the machine. test/bench sets limits on it.
+// does not depend on the machine. scripts/check-release.ts sets limits on it.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
