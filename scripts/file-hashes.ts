@@ -11,14 +11,9 @@ export function filesIn(path: string): string[] {
   return files.map((file) => join(file.parentPath, file.name)).sort();
 }
 
-/** Hashes the names and contents of files, plus any extra input in `more`. Names are relative to `root`. */
-export function hashOf(
-  files: readonly string[],
-  more = '',
-  root = '.',
-  contentOf: (file: string) => string | Buffer = readFileSync,
-): string {
+/** Hashes the names and contents of files, plus any extra input in `more`. Names are relative to the working directory. */
+export function hashOf(files: readonly string[], more = ''): string {
   const hash = createHash('sha256').update(more);
-  for (const file of files) hash.update(`${relative(root, file)}\0`).update(contentOf(file));
+  for (const file of files) hash.update(`${relative('.', file)}\0`).update(readFileSync(file));
   return hash.digest('hex');
 }

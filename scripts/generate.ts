@@ -1,4 +1,4 @@
-// npm run generate: regenerates every generated file except the slow results, and lists the slow results that may be stale.
+// npm run generate: regenerates every generated file except the slow results, which `npm run results` computes for a release.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -6,7 +6,6 @@ import { fileURLToPath } from 'node:url';
 import { recordTranscripts, TRANSCRIPTS } from './docs/transcripts.ts';
 import { writePages } from './docs.ts';
 import { refresh as refreshNotebooks } from './notebooks.ts';
-import { staleResults } from './result-sources.ts';
 
 /** The tests that write their own snapshot files: whole runs, error messages, and the sentences of explanations. */
 const SNAPSHOT_TESTS = [
@@ -31,14 +30,6 @@ refreshNotebooks();
 
 // The docs come last, since they quote the transcripts.
 writePages();
-
-const stale = staleResults();
-console.log(
-  stale.length === 0
-    ? '\nThe slow results are up to date.'
-    : '\nThese slow results may be stale, since their sources have changed:',
-);
-for (const { name, command } of stale) console.log(`  results/${name.padEnd(16)}${command}`);
 
 if (tests.status !== 0) {
   console.error('\nerror: a test above has failed on something that is not generated');

@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { stringify } from 'csv-stringify/sync';
 import { stringify as toYaml } from 'yaml';
+import { version } from '../src/cli/package-info.ts';
 import { Streams } from '../src/engine/index.ts';
 import * as ownLibrary from '../src/index.ts';
 import { type Library, libraryIn } from './built-library.ts';
@@ -22,6 +23,7 @@ import {
   type Replications,
   scoreCase,
 } from './leader-choice/cases.ts';
+import { recordPerLine } from './record-per-line.ts';
 
 /** The rule was developed on the first set. The second was drawn and scored only after the rule was final. */
 const SETS = ['development', 'held-out'] as const;
@@ -87,6 +89,8 @@ function recordSet(folder: string, { set, cases, library }: { set: string; cases
 
 export function recordLeaderChoice(folder: string): void {
   for (const set of SETS) recordSet(folder, { set, cases: CASES, library: ownLibrary });
+  const manifest = { version: version(), command: 'npm run results -- leader-choice', sets: SETS, cases: CASES };
+  writeFileSync(join(folder, 'manifest.json'), recordPerLine(manifest));
 }
 
 function main(): void {

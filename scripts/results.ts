@@ -15,7 +15,6 @@ import { recordDetection } from './forecast-detection.ts';
 import { recordLeaderChoice } from './leader-choice.ts';
 import { refresh } from './notebooks.ts';
 import { recordPerLine } from './record-per-line.ts';
-import { recordSources } from './result-sources.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -183,6 +182,8 @@ function differences(expected: string, actual: string): string[] {
   return lines;
 }
 
+const minutesSince = (startMs: number): string => `${((performance.now() - startMs) / 60_000).toFixed(1)} minutes`;
+
 function main(args: readonly string[]): void {
   const check = args.includes('--check');
   const names = args.filter((arg) => arg !== '--check');
@@ -195,15 +196,14 @@ function main(args: readonly string[]): void {
   for (const name of names.length > 0 ? names : Object.keys(PARTS)) {
     const committed = join('results', name);
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-results-'));
+    const partStartMs = performance.now();
     make(name, folder);
+    console.log(`results/${name} took ${minutesSince(partStartMs)}`);
     if (check) {
       const lines = differences(committed, folder);
       for (const line of lines) console.log(`results/${name}/${line}`);
       differ += lines.length;
-    } else {
-      replace(committed, folder);
-      recordSources(name);
-    }
+    } else replace(committed, folder);
     rmSync(folder, { recursive: true });
   }
   if (check) {
@@ -214,6 +214,7 @@ function main(args: readonly string[]): void {
     refresh();
     writePages();
   }
+  console.log(`altogether, this took ${minutesSince(0)}`);
   if (check) console.log(differ === 0 ? 'all results are up to date' : `${differ} files differ`);
   process.exit(differ === 0 ? 0 : 1);
 }

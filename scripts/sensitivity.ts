@@ -18,7 +18,6 @@ import { DISK_PROFILES } from '../src/scenario/disks.ts';
 import { runSuite, suites } from '../src/tools/reproduce/index.ts';
 import { writePages } from './docs.ts';
 import { recordPerLine } from './record-per-line.ts';
-import { recordSources } from './result-sources.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const STEP = 0.2;
@@ -138,7 +137,6 @@ function write(lines: readonly CsvLine[]): void {
   writeFileSync(join(folder, 'sensitivity.csv'), stringify([head, ...lines]));
   const manifest = { version: version(), command: 'npm run sensitivity', suites: names, step: STEP };
   writeFileSync(join(folder, 'manifest.json'), recordPerLine(manifest));
-  recordSources('sensitivity');
 }
 
 // Many parameters do not change a suite's scenarios. The cache avoids repeating those runs, or the runs before an interruption.

@@ -25,7 +25,8 @@ export const RULE_SWEEPS = {
 
 export type RuleScenario = keyof typeof RULE_SWEEPS;
 
-export const seconds = (ms: number): string => (ms < 1000 ? `${Number(ms.toPrecision(2))} ms` : `${(ms / 1000).toFixed(1)} s`);
+export const seconds = (ms: number): string =>
+  ms < 1000 ? `${Number(ms.toPrecision(2))} ms` : `${(ms / 1000).toFixed(1)} s`;
 const count =
   (singular: string, plural: string) =>
   (value: number): string =>

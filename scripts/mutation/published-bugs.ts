@@ -13,7 +13,6 @@ import type { Schedule, Variant } from '../../src/index.ts';
 import { levelOf } from '../../src/search/levels.ts';
 import { type Library, libraryIn } from '../built-library.ts';
 import { recordPerLine } from '../record-per-line.ts';
-import { recordSources } from '../result-sources.ts';
 import { PUBLISHED } from './method.ts';
 import { BUGS, type ProgramEdit, type PublishedBug } from './published/bugs.ts';
 
@@ -101,5 +100,4 @@ if (process.argv.length === 2) {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'searches.json'), recordPerLine(rows));
   writeFileSync(join(folder, 'manifest.json'), recordPerLine({ version, ...PUBLISHED }));
-  recordSources('published-bugs');
 }

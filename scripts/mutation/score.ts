@@ -18,7 +18,6 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url';
 import { version } from '../../src/cli/package-info.ts';
 import { recordPerLine } from '../record-per-line.ts';
-import { recordSources } from '../result-sources.ts';
 import { bundleWith } from './bundle.ts';
 import { JOURNAL, journalRows, type SearchOutcome } from './journal.ts';
 import { KNOWN_LOSSES } from './known-losses.ts';
@@ -87,10 +86,7 @@ async function measure(half: string | undefined): Promise<void> {
   }
 
   // A resumed journal may contain rows from an earlier version of the sources.
-  if (left.length === drawn.length) {
-    writeFileSync(MANIFEST, recordPerLine({ version: version(), ...MUTATIONS }));
-    recordSources('check-power');
-  }
+  if (left.length === drawn.length) writeFileSync(MANIFEST, recordPerLine({ version: version(), ...MUTATIONS }));
   printLabelsToUpdate();
 }
 
@@ -124,7 +120,6 @@ async function repeat(ids: readonly string[]): Promise<void> {
     lost: lost.map((id) => KNOWN_LOSSES[id]),
   };
   writeFileSync(MANIFEST, recordPerLine({ ...readJson(MANIFEST), repeated }));
-  recordSources('check-power');
 }
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)));

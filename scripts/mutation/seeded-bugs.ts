@@ -4,7 +4,6 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mutants } from '../../src/checking/mutants/index.ts';
 import { explore } from '../../src/search/explore.ts';
 import { recordPerLine } from '../record-per-line.ts';
-import { recordSources } from '../result-sources.ts';
 import { MUTANTS } from './method.ts';
 
 /** A row of results/seeded-bugs/mutants.json. A search that has missed its mutant has no level, run or property. */
@@ -29,4 +28,3 @@ const { version } = JSON.parse(readFileSync(new URL('../../package.json', import
 mkdirSync(folder, { recursive: true });
 writeFileSync(new URL('mutants.json', folder), recordPerLine(rows));
 writeFileSync(new URL('manifest.json', folder), recordPerLine({ version, ...MUTANTS }));
-recordSources('seeded-bugs');
