@@ -23,8 +23,10 @@ export function stuckText({ request }: StuckClient): string {
   return `a request waited ${durationText(request.waitedUs)} ${placeText(request)}${ending}`;
 }
 
-function placeText({ member, effect, wasForwarded }: StuckRequest): string {
+function placeText({ member, effects, wasForwarded }: StuckRequest): string {
   if (member === undefined) return 'for a connection';
+  // Faults such as packet loss only slow a member down, and have no text.
+  const effect = effects.findLast((each) => each in STATES);
   const state = effect && STATES[effect];
   // A request may never have reached a member that its client has lost.
   if (effect === 'no-network' || effect === 'no-clients') return `for ${member}, which ${state}`;
