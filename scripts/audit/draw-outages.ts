@@ -4,6 +4,7 @@
  */
 
 import { range } from 'd3-array';
+import { OPERATIONS } from '../../src/model/workload/mixed/operations.ts';
 import { type Draw, drawFor } from './draw.ts';
 
 /** What the probe has to know about the workload's writers, in order to write as they do. */
@@ -40,7 +41,7 @@ export function drawOutageCase(name: string): OutageCase {
   const fullAfterSec = faultCount === 0 ? draw(firstSec, undefined) : undefined;
   const faults = range(faultCount).flatMap((i) => drawFault(draw, members, firstSec + i * draw(1.3, 4.1, 7.7)));
 
-  const { workload, writers } = drawWorkload(draw, fullAfterSec);
+  const { workload, writers } = drawWorkload(draw, drawFor(`${name}/streams`), fullAfterSec);
   const raft = {
     'election-timeout': draw('1s', '1s', '1s', '500ms', '2500ms'),
     'quota-backend-bytes': fullAfterSec && '2MB',
@@ -85,8 +86,23 @@ function drawFault(draw: Draw, members: readonly string[], atSec: number): reado
   );
 }
 
-/** @param fullAfterSec when the written values are to reach 2 MB; undefined for small values */
-function drawWorkload(draw: Draw, fullAfterSec: number | undefined): { workload: object; writers: Writers } {
+const READING_OPERATIONS = ['get', 'list', 'watch'];
+/** Every other operation is drawn as the writer, so a new one cannot be left out. */
+const WRITING_OPERATIONS = OPERATIONS.map(({ name }) => name).filter((name) => !READING_OPERATIONS.includes(name));
+
+/** One of these operations of a stream, with those of its options that change which requests it sends. */
+function drawOperation(draw: Draw, names: readonly string[]): { readonly operation: string } {
+  const operation = draw(...names);
+  const { options } = OPERATIONS.find(({ name }) => name === operation)!;
+  const drawn = { 'from-cache': draw(false, true), lifetime: draw('1s', '5s'), limit: draw(0, 500) };
+  return { operation, ...Object.fromEntries(Object.entries(drawn).filter(([option]) => option in options)) };
+}
+
+/**
+ * @param drawStreams chooses the streams of a mixed workload, so that the cases with other workloads do not depend on the operations
+ * @param fullAfterSec when the written values are to reach 2 MB; undefined for small values
+ */
+function drawWorkload(draw: Draw, drawStreams: Draw, fullAfterSec: number | undefined): { workload: object; writers: Writers } {
   if (fullAfterSec === undefined && draw(...range(16)) === 0)
     return { workload: { kind: 'kubernetes', nodes: draw(3, 20) }, writers: { useAllApiservers: true, timeoutUs: 0 } };
 
@@ -105,19 +121,21 @@ function drawWorkload(draw: Draw, fullAfterSec: number | undefined): { workload:
   const open = (options: object) =>
     shape({ kind: 'open-loop', operations: 'put', ...paced, ...options }, { useAllApiservers: true });
   const to = draw(undefined, undefined, 'm2', 'm3');
-  const streams = {
-    w: { operation: 'put', prefix: '/k/', ...paced, to },
-    r: { operation: 'get', prefix: '/r/', rate: '20/s', timeout: '1s', to: draw(undefined, 'm2', 'm3') },
-  };
-  const withReaders = shape({ kind: 'mixed', streams }, { to, useAllApiservers: true });
+  // Only puts fill the database at a known time, and are then refused as the probe's puts are.
+  const writing = drawOperation(drawStreams, fullAfterSec === undefined ? WRITING_OPERATIONS : ['put']);
+  const w = { prefix: '/k/', ...paced, to, ...writing };
+  const reading = drawOperation(drawStreams, READING_OPERATIONS);
+  const pace = reading.operation === 'watch' ? {} : { rate: '20/s', timeout: '1s' };
+  const r = { prefix: '/r/', ...pace, to: draw(undefined, 'm2', 'm3'), ...reading };
+  const mixed = shape({ kind: 'mixed', streams: drawStreams<object>({ w }, { w, r }) }, { to, useAllApiservers: true });
   const closed = { operations: 'put', ...writes, count: draw(undefined, undefined, count) };
-  return draw(
+  const any = draw(
     open({}),
     open({}),
     open({ count }),
     open({ operations: withReads, rate: `${Math.min(4 * ratePerSec, 200)}/s` }),
-    withReaders,
-    withReaders,
+    mixed,
+    mixed,
     shape({ kind: 'sequential', ...closed, 'think-time': ms(1 / ratePerSec) }, { callers: 1 }),
     shape(
       { kind: 'sequential', ...writes, operations: withReads, 'think-time': ms(0.25 / ratePerSec) },
@@ -128,4 +146,6 @@ function drawWorkload(draw: Draw, fullAfterSec: number | undefined): { workload:
       { callers: 4 },
     ),
   );
+  // Mixed workloads come in many kinds, so they get about half of the cases.
+  return drawStreams(any, any, mixed);
 }

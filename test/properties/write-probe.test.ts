@@ -6,6 +6,7 @@ import { range } from 'd3-array';
 import { expect, test } from 'vitest';
 import { drawOutageCase } from '../../scripts/audit/draw-outages.ts';
 import { findingsOf, runWithProbe, writesOften } from '../../scripts/audit/write-probe.ts';
+import { OPERATIONS } from '../../src/model/workload/mixed/operations.ts';
 import { runScenario } from '../../src/run/index.ts';
 import { RequestTracker } from '../../src/run/measuring/request-tracker.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
@@ -31,6 +32,12 @@ test('no_writes agrees with the probe if writes are frequent, and nearly always 
   // The cases must include runs with and without an outage, under both kinds of load.
   const kinds = judged.map(({ writers, truth }) => `${writesOften(writers)} ${truth.leastSec > 0}`);
   expect(new Set(kinds).size).toBe(4);
+});
+
+test('the drawn cases have a stream of every operation', () => {
+  const drawn = range(CASES).map((i) => JSON.stringify(drawOutageCase(`property-${i}`).scenario));
+  const missing = OPERATIONS.filter(({ name }) => !drawn.some((text) => text.includes(`"operation":"${name}"`)));
+  expect(missing).toEqual([]);
 });
 
 test.each([

@@ -130,3 +130,13 @@ test('the wait for the first responses of a distant cluster is no outage', async
   const network = { members: { egress: { delay: '500ms' } } };
   expect((await gate('200ms', { cluster, network, workload: puts('20/s') })).exitCode).toBe(0);
 });
+
+test('an update stream has an outage while its reads hang, although it sends no write', { tags: 'long' }, async () => {
+  const { stdout, exitCode } = await gate('3s', {
+    client: { balancer: 'pick-leader' },
+    workload: { kind: 'mixed', streams: { objects: { operation: 'update', rate: '20/s' } } },
+    faults: [{ at: '4s', action: 'power-off', target: 'm1', for: '10s' }],
+  });
+  expect(stdout).toMatch(/No write succeeded for [56]/);
+  expect(exitCode).toBe(1);
+});
