@@ -14,6 +14,7 @@ import {
   longestOutage,
   meanWait,
   measuredOf,
+  openSlowOf,
   type Request,
   ROUNDING,
   type Span,
@@ -69,7 +70,16 @@ export const OUTAGE: Quantity = {
   in: (run, span) => [longestOutage(run, widened(span, -ROUNDING))[0], longestOutage(run, widened(span))[1]],
 };
 export const LOST_LEASES = exact('lost leases', true, (run) => totalOf(run, /^leases_lost/));
-const slow = (limit: number): Quantity => ofRequests('slow', (run) => slowOf(run, limit));
+/** Open requests count too, unless they have waited long enough to be unanswered. */
+function slow(limit: number): Quantity {
+  const withOpen = (maxWait: number): Quantity =>
+    ofRequests('slow', (run) => [
+      ...slowOf(run, limit),
+      ...openSlowOf(run, limit).filter(({ sent }) => run.end - sent < maxWait),
+    ]);
+  const [certain, possible] = [withOpen(1), withOpen(Number.POSITIVE_INFINITY)];
+  return { ...certain, in: (run, span) => [certain.in(run, span)[0], possible.in(run, span)[1]] };
+}
 const OVERDUE_LEASES = exact('overdue leases', true, (run) => totalOf(run, /^leases_overdue_/));
 const LATE_EVENTS = exact('late events', true, (run) => totalOf(run, /^watch_events_(?:late|missing)_/));
 const ELECTIONS = exact('elections', true, (run, span) => eventsOf(run, 'elected', widened(span, 2)).length);

@@ -102,7 +102,11 @@ function drawOperation(draw: Draw, names: readonly string[]): { readonly operati
  * @param drawStreams chooses the streams of a mixed workload, so that the cases with other workloads do not depend on the operations
  * @param fullAfterSec when the written values are to reach 2 MB; undefined for small values
  */
-function drawWorkload(draw: Draw, drawStreams: Draw, fullAfterSec: number | undefined): { workload: object; writers: Writers } {
+function drawWorkload(
+  draw: Draw,
+  drawStreams: Draw,
+  fullAfterSec: number | undefined,
+): { workload: object; writers: Writers } {
   if (fullAfterSec === undefined && draw(...range(16)) === 0)
     return { workload: { kind: 'kubernetes', nodes: draw(3, 20) }, writers: { useAllApiservers: true, timeoutUs: 0 } };
 

@@ -82,6 +82,11 @@ export function slowOf(run: Evidence, limit: number): readonly Request[] {
   return run.requests.filter((request) => request.isOk && latencyOf(request) > limit + 1e-9);
 }
 
+/** The open requests that had waited for over `limit` when the run ended. Those that had waited for 1 s may count as unanswered instead. */
+export function openSlowOf(run: Evidence, limit: number): readonly Request[] {
+  return run.requests.filter(({ sent, ended }) => ended > run.end && run.end - sent > limit + 1e-9);
+}
+
 /** The requests that had waited for at least 1 s when the run ended. */
 export function unansweredOf(run: Evidence): readonly Request[] {
   return run.requests.filter(({ sent, ended }) => ended > run.end && run.end - sent >= 1);

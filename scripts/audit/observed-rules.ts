@@ -13,6 +13,7 @@ import {
   latencyOf,
   longestOutage,
   measuredOf,
+  openSlowOf,
   type Request,
   ROUNDING,
   type Span,
@@ -89,7 +90,18 @@ function requestRules(runs: Runs, context: Context): readonly Rule[] {
       `(${COUNT}) ${REQUESTS} took over (${DURATION})`,
       (count, limit) => {
         context.slowLimit = secondsIn(limit);
-        return isCount(count, about(slowOf(run, context.slowLimit)));
+        const [ended, open] = [slowOf(run, context.slowLimit), openSlowOf(run, context.slowLimit)];
+        const young = open.filter(({ sent }) => run.end - sent < 1);
+        // The unanswered requests are the oldest ones.
+        const openCount = Math.max(young.length, countIn(count) - ended.length);
+        return isCount(count, about([...ended, ...open.slice(Math.max(0, open.length - openCount))]));
+      },
+    ],
+    [
+      `When the run ended, (${COUNT}) (?:was|were) still open, and (?:it|the oldest) had waited for (${DURATION})`,
+      (count, waited) => {
+        const open = context.subject.filter(({ ended }) => ended > run.end);
+        return worst(isCount(count, open.length), isDuration(waited, run.end - min(open, ({ sent }) => sent)!));
       },
     ],
     [

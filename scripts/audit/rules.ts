@@ -45,6 +45,7 @@ const ADVICE = [
   'The intervals for differences are adjusted',
   'Means of ',
   'A ratio is shown as "-" if',
+  'A ratio is only a bound if',
 ];
 
 export function auditText(text: string, rules: readonly Rule[]): readonly AuditedSentence[] {

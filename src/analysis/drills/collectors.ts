@@ -82,7 +82,7 @@ export function failureCollector(failure: InjectedFailure): Collector<DrillResul
     const recordUntil = (times: RunTimes, queues = baseline.queues): RunRecord => ({
       ...events,
       requests: withoutUsualQueues(log.requests(times.startUs), queues, times),
-      inFlight: log.inFlight(),
+      inFlight: withoutUsualQueues(log.inFlight(), queues, times),
       quietSpans: quietSpansOf(faultSpans(faultEvents)),
       injectionUs: times.startUs + INJECTION_US,
       endUs: times.endUs,

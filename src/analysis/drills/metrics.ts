@@ -38,7 +38,7 @@ export function drillMetrics(
     no_controllers: impact.isStillAbsent,
     recovery: impact.recoverySec === undefined,
   };
-  const atMost = impact.withoutWritesAtMostSec;
+  const { withoutWritesAtMostSec: atMost, p99WithOpenMs: withOpen } = impact;
   const measured = DRILL_METRICS.flatMap(({ name, unit }) => {
     const value = values[name];
     if (value === undefined) return [];
@@ -51,6 +51,7 @@ export function drillMetrics(
           ...(lacksZone && { lacksZone }),
           ...(isLowerBoundByName[name] && { isLowerBound: true }),
           ...(name === 'p99' && impact.loss),
+          ...(name === 'p99' && withOpen !== undefined && { withOpen }),
           ...(name === 'no_writes' && impact.isThin && { isThin: true }),
           ...(name === 'no_writes' && atMost !== undefined && { atMost }),
           ...(name === 'recovery' && impact.hasOverloadedStream && { hasOverloadedStream: true }),

@@ -5,6 +5,9 @@
  * `withUnanswered` is its value if those requests count too. A comparison is *cut short* if counting them would remove over half of
  * the difference. Asking for a reversed order would not be enough, since the requests of a run's last second never count.
  *
+ * An overloaded design has few unanswered requests, since it has no unusual waits, but many open ones. Its latency is *understated*
+ * if they would raise it by over half (`withOpen`), and then they all count. Such a design can still lose, but it cannot tie.
+ *
  * Example: A has 11 errors. B has none, but 49 unanswered requests. B does not win.
  */
 
@@ -15,20 +18,39 @@ import type { MetricValue, RunResult } from '../../run/result.ts';
 type MetricValues = readonly (MetricValue | undefined)[];
 
 const MIN_REMAINING_RATIO = 0.5;
+/** Nearly every run ends with open requests, which matter only if they would raise a latency by this factor. */
+const MAX_RISE = 1.5;
+/** Two values that differ by at most this share of the higher one would pass for a tie. */
+const TIE_RATIO = 0.2;
+
+const totalOf = (values: MetricValues): number => sum(values, (found) => found?.value);
+
+export function isUnderstated(values: MetricValues): boolean {
+  return sum(values, (found) => found?.withOpen ?? found?.value) > MAX_RISE * Math.abs(totalOf(values));
+}
+
+/** The sum of the values, including the requests that they leave out. */
+function fullTotalOf(values: MetricValues): number {
+  const countsOpen = isUnderstated(values);
+  return sum(values, (found) => {
+    const { value = 0, withUnanswered = value, withOpen = value } = found ?? {};
+    return countsOpen ? Math.max(withUnanswered, withOpen) : withUnanswered;
+  });
+}
 
 /** Both lists must cover the same replications. */
 export function isCutShort(own: MetricValues, reference: MetricValues): boolean {
-  const differenceIn = (read: (found: MetricValue | undefined) => number | undefined): number =>
-    sum(own, read) - sum(reference, read);
-  const difference = differenceIn((found) => found?.value);
-  const remaining = differenceIn((found) => found?.withUnanswered ?? found?.value);
+  const difference = totalOf(own) - totalOf(reference);
+  const isTie = Math.abs(difference) <= TIE_RATIO * Math.max(totalOf(own), totalOf(reference));
+  if (isTie && isUnderstated(own) !== isUnderstated(reference)) return true;
+  const remaining = fullTotalOf(own) - fullTotalOf(reference);
   return difference !== 0 && remaining / difference < MIN_REMAINING_RATIO;
 }
 
 /** Whether a metric is about the starts of pods. Such a metric leaves out pods that never started, rather than unanswered requests. */
 export const isPodStart = (metric: string): boolean => metric.startsWith('pod_start');
 
-/** Whether the metric would be higher in one of these runs if its unanswered requests counted. */
+/** Whether the metric would be higher in one of these runs if its unanswered requests counted, or is understated. */
 export function omitsUnanswered(runs: readonly Pick<RunResult, 'metrics'>[], metric: string): boolean {
-  return runs.some(({ metrics }) => metrics[metric]?.withUnanswered !== undefined);
+  return runs.some(({ metrics }) => metrics[metric]?.withUnanswered !== undefined || isUnderstated([metrics[metric]]));
 }

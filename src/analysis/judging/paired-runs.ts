@@ -3,14 +3,14 @@
  * *pair*, and the confidence interval comes from the differences within pairs.
  *
  * The result flags what makes it unreliable: a pair in which only one run has a value (*broken*), a fault that was never injected, a
- * lower bound, and requests that were still unanswered at the end.
+ * lower bound, and requests that were still open at the end.
  */
 
 import { missedFaultsOf, valueIn } from '../../run/measuring/bounds.ts';
 import type { DifferenceRow, PairedComparison, Ratio } from '../../run/result.ts';
 import { confidenceInterval, mean } from '../../run/statistics/statistics.ts';
 import type { CellResult } from './cell.ts';
-import { isCutShort } from './cut-short.ts';
+import { isCutShort, isUnderstated } from './cut-short.ts';
 import { meaningOf } from './metric-meaning.ts';
 import { ratioOfMeans } from './ratio.ts';
 
@@ -87,19 +87,24 @@ export function compareRuns(
 /** Whether any run of one cell has a lower bound, and how many of its runs missed a fault. */
 interface Side {
   readonly isLowerBound: boolean;
+  /** Whether its true mean is higher: it is a lower bound, or leaves out many open requests. */
+  readonly isTooLow: boolean;
   readonly notInjected: number;
 }
 
 function sideOf(runs: readonly PairableRun[], metric: string): Side {
+  const values = runs.map(({ metrics }) => metrics[metric]);
+  const isLowerBound = values.some((found) => found?.isLowerBound);
   return {
-    isLowerBound: runs.some(({ metrics }) => metrics[metric]?.isLowerBound),
+    isLowerBound,
+    isTooLow: isLowerBound || isUnderstated(values),
     notInjected: runs.filter((run) => missedFaultsOf(run, metric).length > 0).length,
   };
 }
 
-/** If one mean is only a lower bound, the ratio is a bound too and has no interval. If both are, there is no ratio. */
+/** If one mean is too low, the ratio is a bound too and has no interval. If both are, there is no ratio. */
 function withBound(ratio: Ratio | undefined, numerator: Side, denominator: Side): Ratio | undefined {
-  if (ratio === undefined || (numerator.isLowerBound && denominator.isLowerBound)) return undefined;
-  if (!numerator.isLowerBound && !denominator.isLowerBound) return ratio;
-  return { ...ratio, ciLow: Number.NaN, ciHigh: Number.NaN, bound: numerator.isLowerBound ? 'lower' : 'upper' };
+  if (ratio === undefined || (numerator.isTooLow && denominator.isTooLow)) return undefined;
+  if (!numerator.isTooLow && !denominator.isTooLow) return ratio;
+  return { ...ratio, ciLow: Number.NaN, ciHigh: Number.NaN, bound: numerator.isTooLow ? 'lower' : 'upper' };
 }

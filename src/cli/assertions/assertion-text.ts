@@ -7,7 +7,7 @@
 
 import { type Assertion, type MeasuredValues, withoutSuffix } from '../../analysis/judging/assertions.ts';
 import type { FailedRun } from '../../analysis/judging/judgement.ts';
-import { TOO_THIN } from '../../analysis/judging/judgement.ts';
+import { judgedAmount, TOO_THIN } from '../../analysis/judging/judgement.ts';
 import { acceptanceText, withNote } from '../../analysis/judging/lost-work.ts';
 import type { CellsJudgement } from '../../analysis/judging/tolerance.ts';
 import type { SimulationJob } from '../../host/jobs/simulate.ts';
@@ -144,13 +144,13 @@ export function findingText(
   const scope = finding.found.lacksZone ? ', which lost only one machine, and no zone' : '';
   if (finding.kind === 'value') return `${amountText(value, unit)} in ${run.name}${scope}`;
 
-  // The assertion fails only once the requests that were still unanswered at the end of the run are counted.
-  const { withUnanswered } = finding.found;
-  const found = `${amountText(withUnanswered, unit)} in ${run.name}`;
+  // The assertion fails only once the requests that were still open or unanswered at the end of the run are counted.
+  const total = judgedAmount(finding);
+  const found = `${amountText(total, unit)} in ${run.name}`;
   const unfinished = declarationOf(metric)?.unfinished;
-  if (unit === 'count')
-    return `${found}: ${value} ${metric} plus ${withUnanswered - value} ${unfinished ?? 'unanswered'}`;
-  return `${found}, including the time that ${unfinished ?? 'unanswered requests'} have waited so far (${amountText(value, unit)} without them)`;
+  if (unit === 'count') return `${found}: ${value} ${metric} plus ${total - value} ${unfinished ?? 'unanswered'}`;
+  const omitted = finding.kind === 'open' ? 'open requests' : (unfinished ?? 'unanswered requests');
+  return `${found}, including the time that ${omitted} have waited so far (${amountText(value, unit)} without them)`;
 }
 
 function amountText(value: number, unit: string): string {

@@ -10,6 +10,7 @@
  */
 
 import type { AxisComparison } from '../../analysis/judging/comparison.ts';
+import { isUnderstated } from '../../analysis/judging/cut-short.ts';
 import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.ts';
 import type { Ratio } from '../../run/result.ts';
 import { countText } from '../../words/number.ts';
@@ -17,7 +18,7 @@ import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from '../report/
 import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.ts';
 import { differenceField, factorOf, hidesDifference, resultText } from './comparison-words.ts';
 import { trendRows } from './course-answer.ts';
-import { gridTitle, unitText } from './grid.ts';
+import { gridCells, gridTitle, unitText } from './grid.ts';
 import { meansOf, quotedRows, type SweepComparison } from './sweep-comparison.ts';
 
 export interface ComparisonTable {
@@ -139,15 +140,21 @@ function onlyFactorDiffers({ outcome, paired }: AxisComparison, kind: SweepCompa
   return Number(factor.ciLow.toPrecision(3)) > 1 || Number(factor.ciHigh.toPrecision(3)) < 1;
 }
 
-function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepComparison): readonly string[] {
+function notesOf(shown: readonly AxisComparison[], { grid, rows, factorKind }: SweepComparison): readonly string[] {
   const tested = shown.filter(({ outcome, paired }) => !hidesDifference(outcome) && paired!.n > 1);
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
+  const hasUnderstated = gridCells(grid).some(({ runs }) =>
+    isUnderstated(runs.map(({ metrics }) => metrics[grid.metric])),
+  );
   const notes = [
     tested.length > 0 ? '± and [ ] are 95 % confidence intervals.' : '',
     tested.some(({ isAdjusted }) => isAdjusted || rows.length > 1)
       ? 'The intervals for differences are adjusted for multiple comparisons.'
       : '',
     lacksFactor ? 'A ratio is shown as "-" if it would divide by a mean that may be 0.' : '',
+    hasUnderstated && shown.some(({ outcome }) => !hidesDifference(outcome))
+      ? 'A ratio is only a bound if one mean leaves out many requests that were still open, and "-" if both do.'
+      : '',
     tested.some((row) => onlyFactorDiffers(row, factorKind))
       ? 'The result is based on the difference, not the ratio; if the two disagree, raise --replications.'
       : '',

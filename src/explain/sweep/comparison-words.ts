@@ -27,7 +27,7 @@ const OBSTACLES: Readonly<
   'unequal-faults': { label: 'unequal faults', clause: 'the runs did not have the same faults' },
   'not-injected': { label: 'not injected', clause: 'a fault or a part of the load was never injected' },
   'lower-bound': { label: 'unfinished', clause: 'runs did not finish' },
-  unanswered: { label: 'unanswered', clause: 'requests were still unanswered when the runs ended' },
+  unanswered: { label: 'unanswered', clause: 'requests were still open when the runs ended' },
   unstarted: { label: 'pods missing', clause: 'some pods never started' },
 };
 
@@ -37,11 +37,9 @@ const TOO_CLOSE = 'too close to call in one run each';
 export const UNTESTED_NOTE = 'A significance test needs at least two runs each: add replications.';
 export const MORE_RUNS_HINT = 'More replications may show a difference.';
 
-/** The note for a figure whose values would be higher if unanswered requests counted. @param where `with pick leader`, or empty */
+/** The note for a figure whose values would be higher if unanswered or open requests counted. @param where `with pick leader`, or empty */
 export function unansweredNote(where: string): string {
-  return capital(
-    `${where && `${where}, `}the values leave out requests that were still unanswered when the runs ended.`,
-  );
+  return capital(`${where && `${where}, `}the values leave out requests that were still open when the runs ended.`);
 }
 
 /** The headline for a large difference that is not significant. @param means `Start-up time: 26 s with A and 49 s with B` */
@@ -87,6 +85,11 @@ export interface Claim {
   readonly varying: string;
 }
 
+/** The words before an amount that is only a bound, with a space after them. Empty for an exact amount. */
+export function boundWords(bound: Ratio['bound']): string {
+  return { lower: 'at least ', upper: 'at most ', exact: '' }[bound ?? 'exact'];
+}
+
 /** A claim as a clause: `pick leader is 1.17 to 1.32 times as fast as round robin, depending on one-way delay`. */
 export function claimText(claim: Claim): string {
   const { outcome, subject, reference, isPlural } = claim;
@@ -105,11 +108,12 @@ export function claimText(claim: Claim): string {
 
   // "0.7 times as fast" is easily taken for a gain, so only a factor above 1 is put into words.
   const factors = claim.factors.filter((factor) => factor !== undefined).filter(({ value }) => value > 1);
-  if (claim.factorKind === 'ratio' || factors.length < claim.factors.length) {
+  const bounds = new Set(factors.flatMap(({ bound }) => bound ?? []));
+  if (claim.factorKind === 'ratio' || factors.length < claim.factors.length || bounds.size > 1) {
     return `${subject} ${is} ${result} than ${reference}`;
   }
   const [low, high] = [least, greatest].map((pick) => numberText(pick(factors, ({ value }) => value)!.value));
-  const bound = factors.some((factor) => factor.bound) ? 'at least ' : '';
+  const bound = boundWords([...bounds][0]);
   const verb = claim.factorKind === 'times as fast' ? is : `take${s}`;
   if (low === high) return `${subject} ${verb} ${bound}${low} ${claim.factorKind} as ${reference}`;
   return `${subject} ${verb} ${bound}${low} to ${high} ${claim.factorKind} as ${reference}, depending on ${claim.varying}`;

@@ -139,12 +139,10 @@ const isCutShort = ({ rows }: SweepComparison): boolean => rows.some(({ paired }
 function cutShortAdvice(comparisons: readonly SweepComparison[], swept: SweptScenario): string {
   const metric = comparisons.find(isCutShort)?.grid.metric;
   if (metric === undefined) return '';
-  const worst = greatest(
-    swept.cells.filter((run) => omitsUnanswered([run], metric)),
-    ({ metrics }) => metrics['unanswered']?.value ?? 0,
-  );
+  const affected = swept.cells.filter((run) => omitsUnanswered([run], metric));
+  const worst = greatest(affected, ({ metrics }) => metrics['unanswered']?.value ?? 0);
   const scenario = scenarioIn(swept, worst?.cell);
-  return cutShortHint(metric, scenario ? [scenario] : []);
+  return cutShortHint(metric, affected, scenario ? [scenario] : []);
 }
 
 /** Which cells have unanswered requests that a comparison leaves out. */

@@ -3,15 +3,17 @@
  * pair of runs, so it says what was observed. paired-result.ts has the result of several pairs.
  */
 
-import { isCutShort } from '../../analysis/judging/cut-short.ts';
+import { isCutShort, isUnderstated } from '../../analysis/judging/cut-short.ts';
 import { exactValue } from '../../run/measuring/bounds.ts';
 import { parseMetric } from '../../run/measuring/metric-key.ts';
 import { declarationOf, GOALS } from '../../run/measuring/metrics.ts';
 import { countedIn } from '../../run/recording/counted.ts';
+import type { Ratio } from '../../run/result.ts';
 import { durationText } from '../../words/duration.ts';
 import { capital } from '../../words/list.ts';
 import { countText, countWord } from '../../words/number.ts';
 import { metricPhrase, metricTitle } from '../report/metric-words.ts';
+import { boundWords } from '../sweep/comparison-words.ts';
 import type { Verdict, VerdictMetric } from './answer.ts';
 import { metricText } from './key-metrics.ts';
 import { type JudgedRun, verdictOf } from './verdict.ts';
@@ -21,10 +23,10 @@ const MIN_CHANGE_RATIO = 0.03;
 /** Safety violations are not compared. */
 const INCOMPARABLE = ['acknowledged_writes_lost'];
 
-/** What is said in place of a difference that is due to unanswered requests. */
+/** What is said in place of a difference that is due to open requests. */
 export const CUT_SHORT = {
   answer: 'The runs cannot be compared.',
-  reason: 'Requests were still unanswered at the end. Give them a timeout, or run both for longer.',
+  reason: 'Requests were still open at the end. Give them a timeout, or run both for longer.',
 } as const;
 
 interface DifferenceVerdict extends Verdict {
@@ -51,9 +53,15 @@ export function differenceVerdict(
   const headline = candidates.find((each) => !valuesOf(each).includes(undefined));
   if (headline === undefined) return undefined;
   const [now, before] = valuesOf(headline) as [number, number];
-  if (isCutShort([run.result.metrics[headline.metric]], [other.result.metrics[headline.metric]])) {
+  const [found, foundBefore] = [run, other].map(({ result }) => result.metrics[headline.metric]);
+
+  // If open requests would raise one of the two latencies, the difference is only a bound. If they would raise both, it is unknown.
+  const understated = [found, foundBefore].filter((each) => isUnderstated([each]));
+  if (understated.length > 1 || isCutShort([found], [foundBefore])) {
     return { ...CUT_SHORT, figure: undefined, difference: now - before };
   }
+  const bound = understated[0] && (understated[0].value === Math.max(now, before) ? 'lower' : 'upper');
+
   const isSame = Math.abs(now - before) <= MIN_CHANGE_RATIO * Math.max(Math.abs(before), 1e-9);
   // An unchanged mean does not show that the verdict's own subject, such as slow requests, is unchanged.
   if (isSame && headline !== verdict.figure) return undefined;
@@ -64,7 +72,7 @@ export function differenceVerdict(
       : `${metricTitle(headline.metric)}: ${metricText(run.result, headline.metric)}`;
   const instead = `${own}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
   return {
-    answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, headline, subject),
+    answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, { ...headline, bound }, subject),
     reason: `${instead}${writeLatencyText(run, other, headline)}`,
     figure: headline,
     difference: isSame ? 0 : now - before,
@@ -76,7 +84,11 @@ function generalMetrics({ summary }: JudgedRun): readonly VerdictMetric[] {
   return [...GOALS, summary.isApi ? 'api_latency_mean' : 'wait_mean'].map((metric) => ({ metric, unit: 'time' }));
 }
 
-export function differenceText(difference: number, { metric, unit }: VerdictMetric, subject: string): string {
+export function differenceText(
+  difference: number,
+  { metric, unit, bound }: VerdictMetric & { readonly bound?: Ratio['bound'] },
+  subject: string,
+): string {
   const isMore = difference > 0;
   const size = Math.abs(difference);
   const more = isMore ? 'more' : 'fewer';
@@ -89,7 +101,7 @@ export function differenceText(difference: number, { metric, unit }: VerdictMetr
   }
   if (unit === 'rate') return `${countText(Number(size.toPrecision(2)))} ${more} responses per second.`;
   const verb = isMore ? 'costs' : 'saves';
-  const time = durationText(size * (declarationOf(metric)?.unit === 's' ? 1e6 : 1000));
+  const time = boundWords(bound) + durationText(size * (declarationOf(metric)?.unit === 's' ? 1e6 : 1000));
   if (metric === 'total') return `${subject} ${verb} ${time} at start-up.`;
   if (metric === 'put_latency_mean') return `${subject} ${verb} ${time} per write.`;
   const isPerRequest = parseMetric(metric).statistic === 'mean';

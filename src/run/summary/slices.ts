@@ -1,13 +1,13 @@
 /*
  * Condenses the requests of a run into *slices*. A slice covers the requests that were sent in one short interval: it counts the
- * failed and the unanswered requests, and has a latency histogram of the successful ones. The histogram's bins have the upper
- * bounds `LATENCY_LIMITS_US`: 1 ms, 2 ms, 5 ms, 10 ms and so on.
+ * failed and the unanswered requests, and has a latency histogram of the successful ones. Another histogram has the waits of
+ * the other requests that were open at the end. The bins have the upper bounds `LATENCY_LIMITS_US`: 1 ms, 2 ms, 5 ms, 10 ms and so on.
  */
 
 import { sum } from 'd3-array';
 import { LATENCY_LIMITS_US, type Slice } from './summary.ts';
 
-type GrowingSlice = { -readonly [Key in keyof Slice]: Slice[Key] } & { succeeded: number[] };
+type GrowingSlice = { -readonly [Key in keyof Slice]: Slice[Key] } & { succeeded: number[]; open?: number[] };
 
 const FIRST_SLICE_US = 100_000;
 /** A longer run gets wider slices, so that its summary stays small. */
@@ -28,13 +28,18 @@ export class Slices {
     if (outcome === 'unsent') slice.unsent = (slice.unsent ?? 0) + 1;
     if (outcome !== 'succeeded') slice[outcome === 'failed' ? 'failed' : 'unanswered']++;
     else {
-      let bin = 0;
-      while (bin < LATENCY_LIMITS_US.length && waitUs > LATENCY_LIMITS_US[bin]!) bin++;
-      while (slice.succeeded.length <= bin) slice.succeeded.push(0);
-      slice.succeeded[bin]!++;
+      addToHistogram(slice.succeeded, waitUs);
       if (waitUs > slice.slowestUs) slice.slowestUs = waitUs;
     }
     while (this.slices.size > MAX_SLICES) this.widen();
+  }
+
+  /** Adds a request that is open at the end of the run, but not unanswered. Call this after the last `add`. */
+  addOpen(sentUs: number, waitUs: number): void {
+    const slice = this.sliceAt(sentUs);
+    slice.longestUs = Math.max(slice.longestUs, waitUs);
+    slice.open ??= [];
+    addToHistogram(slice.open, waitUs);
   }
 
   finished(): readonly Slice[] {
@@ -83,10 +88,18 @@ export class Slices {
 
 const earlier = (knownUs: number | undefined, us: number): number => Math.min(knownUs ?? us, us);
 
+function addToHistogram(counts: number[], waitUs: number): void {
+  let bin = 0;
+  while (bin < LATENCY_LIMITS_US.length && waitUs > LATENCY_LIMITS_US[bin]!) bin++;
+  while (counts.length <= bin) counts.push(0);
+  counts[bin]!++;
+}
+
 function addedCounts(one: readonly number[], other: readonly number[]): number[] {
   return Array.from({ length: Math.max(one.length, other.length) }, (_, bin) => (one[bin] ?? 0) + (other[bin] ?? 0));
 }
 
+/** The number of requests with an outcome. It is 0 if a slice has only open ones. */
 export function requestsIn({ succeeded, failed, unanswered }: Slice): number {
   return sum(succeeded) + failed + unanswered;
 }
@@ -101,9 +114,18 @@ export function withoutResponseIn(slice: Slice): number {
   return slice.unanswered - unsentIn(slice);
 }
 
-/** The number of successful requests that took longer than `limitUs`, which must be one of `LATENCY_LIMITS_US`. */
-export function slowIn({ succeeded }: Slice, limitUs: number): number {
-  return sum(succeeded.slice(LATENCY_LIMITS_US.indexOf(limitUs) + 1));
+/** The number of successful or open requests that took longer than `limitUs`, which must be one of `LATENCY_LIMITS_US`. */
+export function slowIn(slice: Slice, limitUs: number): number {
+  return countAbove(limitUs, slice.succeeded) + openSlowIn(slice, limitUs);
+}
+
+/** How many of `slowIn` were still open when the run ended. */
+export function openSlowIn({ open = [] }: Slice, limitUs: number): number {
+  return countAbove(limitUs, open);
+}
+
+function countAbove(limitUs: number, histogram: readonly number[]): number {
+  return sum(histogram.slice(LATENCY_LIMITS_US.indexOf(limitUs) + 1));
 }
 
 /** A *stretch* is a series of slices with at least this many successful requests, or a fifth of the run's if that is fewer. */

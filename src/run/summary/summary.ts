@@ -55,8 +55,11 @@ export interface Slice {
   readonly unanswered: number;
   /** How many of the unanswered ones were never sent, because they waited for a caller of their stream; undefined if none. */
   readonly unsent?: number | undefined;
-  /** The sum (`waitUs`) and the maximum (`longestUs`) of the latencies of all requests, whatever their outcome. */
+  /** A histogram like `succeeded` of the waits so far of the requests that are open, but not unanswered; undefined if none. */
+  readonly open?: readonly number[] | undefined;
+  /** The sum of the latencies of the successful, failed and unanswered requests. */
   readonly waitUs: number;
+  /** The longest wait of any request, including the open ones. */
   readonly longestUs: number;
   /** The highest latency of a successful request. */
   readonly slowestUs: number;

@@ -5,7 +5,7 @@ import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/pair
 import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
 import { sweepFigure } from '../../../src/explain/sweep/sweep-report.ts';
 import { runScenario } from '../../../src/run/index.ts';
-import { madeUpSweep } from '../../explain/sweep/made-up-sweep.ts';
+import { BALANCER, madeUpSweep } from '../../explain/sweep/made-up-sweep.ts';
 import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
 test.each([
@@ -24,9 +24,9 @@ test('a sweep that is cut short names no winner, advises a longer run, and has a
   const cells = failing.cells.map((run) => (run.cell[path] === '2s' ? { ...run, metrics } : run));
   const swept = { ...failing, cells, metric: 'errors' };
 
-  expect(sweepAnswer(swept).answer).toMatch(/cannot be compared .* still unanswered/);
+  expect(sweepAnswer(swept).answer).toMatch(/cannot be compared .* still open/);
   expect(sweepAnswer(swept).caveats).toContain('raise stop.after');
-  expect(sweepFigure(swept)!.note).toMatch(/= 2 s, .* still unanswered/);
+  expect(sweepFigure(swept)!.note).toMatch(/= 2 s, .* still open/);
 
   const comparison = { axis: path, baseline: '500ms', metrics: ['errors'] };
   expect(leastValues('test', cells, comparison)).toEqual([]);
@@ -44,6 +44,34 @@ test('a sweep advises a longer run once, even if it also has unfinished runs', (
     metrics: { errors: { ...run.metrics['errors']!, ...changes[run.cell[path]!] } },
   }));
   expect(sweepAnswer({ ...failing, cells, metric: 'errors' }).caveats.match(/raise stop\.after/gi)).toHaveLength(1);
+});
+
+/** Compares pick leader with round robin in `wait_mean`. Each side is its latency in ms, and optionally its `withOpen`. */
+function answerFor(pickLeader: readonly number[], roundRobin: readonly number[]) {
+  const plain = madeUpSweep({ [BALANCER]: ['round-robin', 'pick-leader'] }, () => ({}));
+  const cells = plain.cells.map((run) => {
+    const [ms, withOpen] = run.cell[BALANCER] === 'pick-leader' ? pickLeader : roundRobin;
+    const found = { value: ms! + (run.replication - 1) / 100, unit: 'ms', ...(withOpen && { withOpen }) };
+    return { ...run, metrics: { wait_mean: found } };
+  });
+  return sweepAnswer({ ...plain, cells, metric: 'wait_mean' });
+}
+
+test.each([
+  ['a few open requests change nothing', [100, 120], [200], /pick leader is 2 times as fast/i],
+  ['a side does not win by its open requests', [100, 900], [200], /cannot be compared .* still open/],
+  ['nor does it tie', [201, 900], [200], /cannot be compared .* still open/],
+  ['a side with many open requests can lose', [200, 900], [100], /pick leader takes at least 2 times as long/i],
+  ['it wins if its open requests leave it far ahead', [100, 200], [1000], /pick leader is at most 10 times as fast/i],
+  ['there is no ratio if both sides have many', [100, 200], [1000, 2000], /pick leader is faster than/i],
+])('in a comparison, %s', (_, pickLeader, roundRobin, expected) => {
+  expect(answerFor(pickLeader, roundRobin).answer).toMatch(expected);
+});
+
+test('the share of failed requests is not advised if no open request is unanswered', () => {
+  const { caveats } = answerFor([100, 900], [200]);
+  expect(caveats).toContain('Raise stop.after');
+  expect(caveats).not.toContain('failed_request_share');
 });
 
 /** The unanswered requests in each of ten runs of a stream with one caller. A request takes 150 ms. */

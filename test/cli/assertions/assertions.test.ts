@@ -99,7 +99,7 @@ expect: [errors = 0, put_latency_p99 < 100ms, put_latency_median < 100ms, errors
     async (command, ...more) => {
       const { exitCode, stdout, stderr } = await invoke(command, written(HANGING), ...more);
       expect(exitCode).toBe(1);
-      expect(stdout).toMatch(/\bunanswered\b/);
+      expect(stdout).toMatch(/\bunanswered\b|still\s+open/);
       expect(stderr).toMatch(/failed: errors = 0.*\n {2}(\d+) in .*: 0 errors plus \1 unanswered\n/);
       expect(stderr).toMatch(/failed: put_latency_p99 < 100ms.*\n {2}2\d{3} ms in .* unanswered requests have waited/);
       expect(stderr).toContain('passed: put_latency_median < 100ms');

@@ -72,7 +72,7 @@ test.each([
   ['pod_start_mean', '{ kind: kubernetes }', 'pods_never_started', false],
 ])('if %s is cut short with %s, the advice is to compare %s', (metric, workload, instead, advisesTimeout) => {
   const { answer, caveats } = sweepAnswer(cutShort(metric, workload));
-  expect(answer).toContain(metric === 'pod_start_mean' ? 'pods never started' : 'still unanswered');
+  expect(answer).toContain(metric === 'pod_start_mean' ? 'pods never started' : 'still open');
   expect(caveats).toContain(`--metrics ${instead}`);
   expect(caveats.includes('client.request-timeout')).toBe(advisesTimeout);
 });

@@ -29,6 +29,13 @@ describe('the verdict on a change', () => {
     expect(differenceVerdict(hanging, far!)!.answer).toBe('The runs cannot be compared.');
   });
 
+  test('gives only a bound if open requests would raise the higher value', () => {
+    const total = { value: totalS(far), unit: 's', withOpen: 2 * totalS(far) };
+    const overloaded = { ...far!, result: { ...far!.result, metrics: { ...far!.result.metrics, total } } };
+    expect(differenceVerdict(overloaded, near!)!.answer).toMatch(/^The change costs at least \d/);
+    expect(differenceVerdict(near!, overloaded)!.answer).toMatch(/^The change saves at least \d/);
+  });
+
   test('says so if there is no difference', () => {
     expect(differenceVerdict(near!, near!)!.answer).toBe('The change makes no difference.');
   });

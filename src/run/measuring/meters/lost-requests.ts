@@ -9,7 +9,7 @@
 import { sum } from 'd3-array';
 import type { RequestKind } from '../../../model/workload/index.ts';
 import { builtInWorkload } from '../../../scenario/built-ins.ts';
-import { WAIT } from '../measurements.ts';
+import { latenciesOf } from '../measurements.ts';
 import { isStreamLatency } from '../outcomes.ts';
 import type { MeasuredRun, Meter } from './meter.ts';
 
@@ -46,8 +46,8 @@ export function lostRequests({ scenario, requests, measurements }: MeasuredRun):
       for (const { kind } of unanswered) count(kind, true);
       const all = [...tallies.values()];
       if (all.every(({ lost }) => lost === 0)) return;
-      for (const latency of new Set(all.flatMap(latenciesOf))) {
-        const own = all.filter((tally) => latenciesOf(tally).includes(latency));
+      for (const latency of new Set(all.flatMap(({ kind }) => latenciesOf(kind)))) {
+        const own = all.filter(({ kind }) => latenciesOf(kind).includes(latency));
         const lostShare = sum(own, ({ lost }) => lost) / sum(own, (tally) => tally.all);
         measurements.reportLoss(latency, {
           // A stream's latency is that of its operations, each of which may take several requests.
@@ -57,8 +57,4 @@ export function lostRequests({ scenario, requests, measurements }: MeasuredRun):
       }
     },
   };
-}
-
-function latenciesOf({ kind }: Tally): readonly string[] {
-  return kind.type === 'etcd-request' ? [WAIT, ...kind.latencies] : kind.latencies;
 }
