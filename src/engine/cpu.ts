@@ -33,6 +33,8 @@ const UNLIMITED_US = 2 ** 30;
  */
 export class Cpu {
   readonly cores: number;
+  /** How much core time there is per unit of time: `cores`, or the quota. */
+  readonly capacity: number;
   readonly speed: number;
   readonly hasQuotaLimit: boolean;
   private readonly simulator: Simulator;
@@ -66,6 +68,7 @@ export class Cpu {
     invariant(cores > 0 && speed > 0, 'a CPU needs cores and speed above 0', { cores, speed });
     this.simulator = simulator;
     this.cores = cores < 1 ? CORES_UNDER_QUOTA : Math.floor(cores);
+    this.capacity = Math.min(cores, this.cores);
     this.quotaPeriodUs = quotaPeriodUs;
     this.quotaUs = cores < 1 ? Math.max(Math.round(cores * quotaPeriodUs), 1) : Number.POSITIVE_INFINITY;
     this.hasQuotaLimit = cores < 1;
@@ -168,8 +171,18 @@ export class Cpu {
     task.ranUs += sliceUs;
     task.stintUs = stintUs + sliceUs;
     task.queue.charge(sliceUs, this.cores);
+    if (this.mayHaveWaitingWork) this.denyOthers(task.queue, sliceUs);
     if (task.sliceEnd === undefined) task.sliceEnd = new SimEvent(this.endSlice, task);
     this.simulator.scheduleOwn(sliceUs, task.sliceEnd);
+  }
+
+  /** Notes in every other queue with waiting work that a slice has gone to `holder`. */
+  private denyOthers(holder: RunQueue, sliceUs: number): void {
+    const { queues } = this;
+    for (let i = 0; i < queues.length; i++) {
+      const queue = queues[i]!;
+      if (queue !== holder && queue.ready) queue.deniedUs += sliceUs;
+    }
   }
 
   /** @returns as much of the time as the quota has left */

@@ -32,6 +32,11 @@ export class Program {
     return this.queue.busyUs;
   }
 
+  /** CPU time that other programs were given while this one had work waiting, µs of core time. */
+  get deniedUs(): number {
+    return this.queue.deniedUs;
+  }
+
   /** How many threads can run at the same time. */
   get cores(): number {
     return this.cpu.cores;

@@ -51,6 +51,8 @@ export class RunQueue {
   state: 'running' | 'paused' | 'killed' = 'running';
   /** CPU time used so far, µs of core time. */
   busyUs = 0;
+  /** CPU time that other programs were given while work waited in this queue, µs of core time. */
+  deniedUs = 0;
   /** CPU time as the kernel's fair scheduler counts it: per thread, and raised after a sleep to limit the credit for it. */
   accountUs = 0;
   /** Pieces of work that are running or waiting. */

@@ -80,7 +80,7 @@ describe('writes at saturation', () => {
       );
     const runs = [1, 100].map(puts);
     expect(runs.map(isEventful)).toEqual([false, true]);
-    expect(runs.map((run) => verdictOf(run).reason.includes('Caveat: under such a load'))).toEqual([false, true]);
+    expect(runs.map((run) => verdictOf(run).reason.includes('Under such a load'))).toEqual([false, true]);
   });
 });
 

@@ -33,6 +33,7 @@ import type { SweepPlan } from '../../analysis/sweep/plan.ts';
 import type { ReportOfCommand } from '../../explain/report/document.ts';
 import type { Verdict } from '../../explain/verdict/answer.ts';
 import type { SimulationJob } from '../../host/jobs/simulate.ts';
+import { markdownText } from '../../report/markdown.ts';
 import { OPERATIONS_REFUSED, OPERATIONS_UNFINISHED } from '../../run/measuring/not-injected.ts';
 import { resultWarnings } from '../../run/measuring/result-warnings.ts';
 import { capital, sentences } from '../../words/list.ts';
@@ -327,6 +328,13 @@ export function withAssertions<Of extends ReportOfCommand>(report: Of, scenarios
 
 function outcomesOf(scenarios: readonly JudgedScenario[]): readonly AssertionOutcome[] {
   return scenarios.flatMap(({ outcomes }) => outcomes);
+}
+
+/** The warnings as paragraphs to append to Markdown text that ends with a line break; empty if there is none. */
+export function warningsMarkdown(scenarios: readonly JudgedScenario[]): string {
+  return warningLines(scenarios)
+    .map((line) => `\n${markdownText(capital(line))}\n`)
+    .join('');
 }
 
 /** One line per warning that is not in `printedText`. If there are several scenarios, as in `compare`, each line names its scenario. */

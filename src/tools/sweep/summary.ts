@@ -20,8 +20,17 @@ import { sentences } from '../../words/list.ts';
 import { countText } from '../../words/number.ts';
 import { inReadableUnits } from './text.ts';
 
-/** Yields the text in pieces. @param asked the metrics of `--metrics`; default: the key metrics */
-export function* sweepSummary(swept: SweptScenario, asked: readonly string[] | undefined): Iterable<string> {
+/**
+ * Yields the text in pieces.
+ *
+ * @param asked the metrics of `--metrics`; default: the key metrics
+ * @param warnings as Markdown
+ */
+export function* sweepSummary(
+  swept: SweptScenario,
+  asked: readonly string[] | undefined,
+  warnings: string,
+): Iterable<string> {
   const { name, cells, planned = [] } = swept;
   const metrics = [
     ...new Set([analysisOf(swept).focus.metric, ...(asked ? inReadingOrder(asked) : headlinesOf(cells))]),
@@ -34,7 +43,7 @@ export function* sweepSummary(swept: SweptScenario, asked: readonly string[] | u
     caveats,
     "Each table has the mean of a cell's runs, ± its 95 % confidence interval. A single run has no interval.",
   ];
-  yield `# ${markdownText(name)}\n\n${paragraphs.filter(Boolean).map(markdownText).join('\n\n')}\n`;
+  yield `# ${markdownText(name)}\n\n${paragraphs.filter(Boolean).map(markdownText).join('\n\n')}\n${warnings}`;
   for (const metric of metrics) yield sectionOf(swept, metric);
 }
 
