@@ -140,3 +140,17 @@ test('an update stream has an outage while its reads hang, although it sends no 
   expect(stdout).toMatch(/No write succeeded for [56]/);
   expect(exitCode).toBe(1);
 });
+
+test.for(['put', 'update', 'lease'])(
+  "rare operations of the kind %s leave the assertion unchecked if the writers' member hangs between two of them",
+  { tags: 'long' },
+  async (operation) => {
+    const { stdout, stderr } = await gate('3s', {
+      client: { balancer: 'pick-leader' },
+      workload: { kind: 'mixed', streams: { w: { operation, rate: '0.06/s', arrivals: 'even' } } },
+      faults: [{ at: '19s', action: 'power-off', target: 'm1' }],
+      stop: { after: '40s' },
+    });
+    expect(stdout + stderr).toMatch(/not checked, since too few\s+writes/);
+  },
+);
