@@ -1,7 +1,7 @@
 /* Describes a *stuck client*: a client whose writes did not succeed, although the cluster was able to commit writes. */
 
 import type { FaultEffect } from '../../model/faults/index.ts';
-import type { StuckClient, StuckRequest } from '../../run/measuring/availability.ts';
+import type { StuckClient, StuckRequest } from '../../run/measuring/stuck-client.ts';
 import { durationText } from '../../words/duration.ts';
 
 /** Why a member did not respond, by the effect of its fault. Each text completes "at m1, which ...". */

@@ -7,8 +7,8 @@
 import type { RoleEvent } from '../../model/etcd/index.ts';
 import type { FaultEvent } from '../../model/faults/index.ts';
 import type { WorkloadEvent } from '../../model/workload/index.ts';
-import type { StuckClient } from '../measuring/availability.ts';
 import { matches } from '../measuring/metrics.ts';
+import type { StuckClient } from '../measuring/stuck-client.ts';
 import type { NotInjected } from '../result.ts';
 
 /** What is needed to explain a run's outcome. It can be serialised as JSON. Times are µs since the workload began. */

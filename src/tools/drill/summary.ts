@@ -10,7 +10,7 @@ import type { Estimate } from '../../analysis/statistics/estimate.ts';
 import type { DrillRow } from '../../host/jobs/study.ts';
 import { csvOf } from '../../report/csv.ts';
 import { isNoticeablyHigher, type SharedChange, sharedLastingChange } from '../../run/impact/lasting-change.ts';
-import type { StuckClient } from '../../run/measuring/availability.ts';
+import type { StuckClient } from '../../run/measuring/stuck-client.ts';
 import { confidenceInterval, median } from '../../run/statistics/statistics.ts';
 import { durationText } from '../../words/duration.ts';
 
