@@ -71,7 +71,7 @@ export function openElection(atUs: number): void {
 /** The request that the dialog explains, as a row of `recording.requests`; undefined if the dialog is closed. */
 export const openedRequest = shallowRef<{ readonly recording: Recording; readonly row: number }>();
 
-/** Explains why a request took as long as it did. @param recording that of the current or of the pinned run */
+/** Shows where a request's time went. @param recording that of the current or of the pinned run */
 export function openRequest(recording: Recording, row: number): void {
   openedRequest.value = { recording, row };
 }

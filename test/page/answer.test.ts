@@ -23,8 +23,9 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
   test('explains the slowest request, and plays it in the cluster view', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     await page.getByRole('button', { name: 'why?', exact: true }).click();
-    const dialog = page.getByRole('dialog', { name: 'A write through m3 got no response for 7 s.' });
-    await dialog.getByText('It waited 7 s for the proposal from m3 to m1, which was down.').waitFor();
+    const dialog = page.getByRole('dialog', { name: 'A write through m3 failed after 7 s.' });
+    await dialog.getByRole('rowheader', { name: 'the proposal from m3 to m1 was lost' }).waitFor();
+    await dialog.locator('.faults').getByText("m1's crash").waitFor();
     // Playback continues from there, so the event is highlighted only briefly.
     await Promise.all([
       page.locator('[aria-current=time]').getByText('m1, the leader, is killed.').waitFor(),

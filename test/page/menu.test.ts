@@ -17,7 +17,7 @@ import { MENU_ENTRIES, scenariosOf } from '../../src/page/navigation/menu.ts';
 import { failedCallsOf, failuresOf } from '../../src/page/time/time-bar.ts';
 import { headlineOf } from '../../src/page/verdict/headline.ts';
 import { runScenario } from '../../src/run/run.ts';
-import { isBorneOut, notableRows } from '../explain/why/true-waits.ts';
+import { isBorneOut, notableRows, StateSamples } from '../explain/why/true-waits.ts';
 import { recorded } from './recorded.ts';
 
 const ALL = [
@@ -28,20 +28,22 @@ const ALL = [
   })),
 ];
 
-/** Runs a scenario as `etcdsim run` does. Keeps the events of the requests with these ids. */
+/** Runs a scenario as `etcdsim run` does. Keeps the events of the requests with these ids, and samples of the members' state. */
 function runWithEvents(text: string, ids: readonly number[]) {
   const observations = new Observations();
   const requests: RequestEvent[] = [];
   observations.subscribe('requests', (event) => void (ids.includes(event.id) && requests.push(event)));
+  const samples = new StateSamples(observations, ['usage']);
   const parsed = readScenario(text);
   if (!parsed.ok) throw new Error(parsed.errors[0]!.message);
   const { result } = runScenario(parsed.scenario, {
     replication: 0,
     observations,
+    inspect: samples.inspect,
     document: parsed.document,
     version: 'test',
   });
-  return { metrics: result.metrics, requests };
+  return { metrics: result.metrics, requests, samples };
 }
 
 test.each(['backup', 'learner'])('the question %s does not warn about its own settings', (name) => {
@@ -54,7 +56,7 @@ describe.each(ALL)('the question $name', ({ scenario, pinned }) => {
     const run = recorded(scenario);
     const { recording } = run;
     const rows = notableRows(recording);
-    const { metrics, requests } = runWithEvents(
+    const { metrics, requests, samples } = runWithEvents(
       scenario,
       rows.map((row) => row + 1),
     );
@@ -81,9 +83,10 @@ describe.each(ALL)('the question $name', ({ scenario, pinned }) => {
       const waits = followAttempts(recording, row).flatMap((attempt) => attempt.waits);
       const endedUs = own.find(({ kind }) => kind === 'request-ended')!.atUs;
       expect(sum(waits, ({ fromUs, toUs }) => toUs - fromUs)).toBe(endedUs - own[0]!.atUs);
-      const untrue = waits.filter((wait) => !isBorneOut(recording, row, wait));
+      const untrue = waits.filter((wait) => !isBorneOut({ recording, samples }, row, wait));
       expect(untrue, JSON.stringify(own)).toEqual([]);
-      expect(requestStory(recording, row, undefined).reason).not.toMatch(/undefined|NaN/);
+      const { title, outcome, faults } = requestStory(recording, row, undefined);
+      expect([title, outcome, ...faults.map(({ text }) => text)].join()).not.toMatch(/undefined|NaN/);
     }
   });
 });

@@ -59,24 +59,24 @@ describe('in Chromium', { tags: 'chromium' }, () => {
     expect(stdout).toContain(/^\S+ ± \S+/.exec(await textOf(page, '.range'))![0]);
   });
 
-  test("the opening page's slowest request waited for the leader", async () => {
+  test("the opening page's slowest request stands beside the leader's fault", async () => {
     const { page } = await open(browser, { reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
-    await expectText(page, 'dialog tr.largest').toMatch(/^(m1, which was down|a new leader)/);
+    await expectText(page, 'dialog table').toMatch(/m\d knew no leader.*Faults in force meanwhile.*m1's /);
   });
 
   test('a write that was passed to a dead leader was not executed', async () => {
     const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
-    await expectText(page, 'dialog tbody').toMatch(/the proposal from m\d to m1, which was down/);
-    expect(await textOf(page, 'dialog tbody')).not.toContain('execution');
+    await expectText(page, 'dialog tbody').toMatch(/the proposal from m\d to m1 was lost/);
+    expect(await textOf(page, 'dialog tbody')).not.toContain('executed');
   });
 
   test('a write that a fault slows for most of the run is not normal', async () => {
     const delay = 'faults: [{ at: 200ms, action: egress-delay, target: m1, delay: 200ms }]\n';
     const { page } = await open(browser, { hash: await linkTo(WRITES + delay), reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
-    await expectText(page, 'dialog tfoot').toMatch(/^total 4\d\d ms 5\d ms$/);
+    await expectText(page, 'dialog .total').toMatch(/^total 4\d\d ms 5\d ms ?$/);
     expect(await textOf(page, 'dialog')).not.toContain('That is normal');
   });
 

@@ -1,30 +1,30 @@
 /*
- * Explains one request of a recorded run: a waterfall of what each of its attempts waited for (waits.ts), and a sentence that
- * restates the largest rows. It is compared with the median request of its *route*: the successful requests of the same kind that
- * also went through the leader, or also through a follower, in the same run without faults. `say` has the sentence templates.
+ * Describes one request of a recorded run: a waterfall of what held while each of its attempts waited (waits.ts), and the faults that
+ * were in force meanwhile. It names no cause, since a recording shows only what coincided.
+ *
+ * The request is compared with the median request of its *route*: the successful requests of the same kind that also went through
+ * the leader, or also through a follower, in the same run without faults.
  */
 
 import { greatest, groups, rollup, sum } from 'd3-array';
 import type { Attempt } from '../../run/recording/attempts.ts';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
 import type { Recording } from '../../run/recording/recording.ts';
 import { durationText } from '../../words/duration.ts';
-import { sentences } from '../../words/list.ts';
-import * as say from '../words/why-words.ts';
+import { wordsOfFault } from '../words/fault-words.ts';
 import { nounOfRequest } from './request-noun.ts';
 import { isThroughLeader, type Route, type UsualRun } from './routes.ts';
-import { isLost, type Wait } from './wait-chain.ts';
+import type { Period, Wait } from './wait-chain.ts';
 import { messageNoun, waitText } from './wait-text.ts';
 import { followAttempts } from './waits.ts';
 
-/** One line of a waterfall: all waits of an attempt for the same thing. */
+/** One line of a waterfall: all waits of an attempt with the same fact. */
 export interface WaitRow {
   readonly text: string;
   readonly waits: readonly Wait[];
   readonly us: number;
-  /** How long a normal request waits for the like, at any member; undefined if that is not known. */
+  /** How long the like holds for a normal request, at any member; undefined if that is not known. */
   readonly usualUs: number | undefined;
-  /** Whether the sentence restates it. */
-  readonly isLargest: boolean;
 }
 
 interface AttemptRows {
@@ -33,13 +33,23 @@ interface AttemptRows {
   readonly rows: readonly WaitRow[];
 }
 
-/** Why a request took as long as it did, beside a normal one. */
+/** A fault that was in force while a request waited. */
+export interface FaultRow {
+  /** `m3's partition from its peers` */
+  readonly text: string;
+  /** The parts of the request's time in which it was in force. They are empty periods for a fault that is over at once. */
+  readonly periods: readonly Period[];
+}
+
+/** Where a request's time went, beside a normal request. */
 export interface RequestStory {
   /** `A write through m2 took 1.4 s.` */
   readonly title: string;
-  readonly reason: string;
+  /** The request's error, or that it was still open, or that its latency is normal; otherwise empty. */
+  readonly outcome: string;
   /** Their rows add up to `tookUs`. */
   readonly attempts: readonly AttemptRows[];
+  readonly faults: readonly FaultRow[];
   readonly issuedUs: number;
   readonly tookUs: number;
   /** The median latency of the route that the request is compared with; undefined if no request of its kind succeeded. */
@@ -49,39 +59,32 @@ export interface RequestStory {
 /** Waits that add up to less than this share of the latency share one row. */
 const MIN_ROW_RATIO = 0.01;
 const SHORT_WAITS = 'shorter waits';
-/** The sentence restates the rows that have at least this share of the largest, but no more than `MAX_RESTATED`. */
-const RESTATED_RATIO = 0.2;
-const MAX_RESTATED = 3;
 /** A request counts as slow at this multiple of the usual latency. */
 const SLOW_FACTOR = 1.25;
 
 /**
- * Explains one row of the recording's request table. There, a step that never happened has the time NaN, and error -1 is
+ * Describes one row of the recording's request table. There, a step that never happened has the time NaN, and error -1 is
  * success.
  *
  * @param usual undefined if it is not known what is normal
  */
 export function requestStory(recording: Recording, row: number, usual: UsualRun | undefined): RequestStory {
-  const { columns, kinds, errors } = recording.requests;
+  const { columns, kinds } = recording.requests;
   const followed = followAttempts(recording, row);
   const attempts = followed.flatMap(({ attempt }) => attempt ?? []);
   const waits = followed.flatMap((each) => each.waits);
   const tookUs = totalUs(waits);
-  const noun = nounOfRequest(recording, row);
-  const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
+  const issuedUs = columns.issuedUs[row]!;
 
   // Compare with a normal request.
   const way = { kind: kinds[columns.kind[row]!]!, isThroughLeader: isThroughLeader(recording, row) };
   const route = usual && usualRoute(usual.routes, way);
   const typicalWaits = route && followAttempts(usual!.recording, route.typicalRow).flatMap((each) => each.waits);
   const usualUsBySort = typicalWaits && rollup(typicalWaits, totalUs, (wait) => sortOf(usual!.recording, wait));
-  const isNormal = outcome === 'answered' && route !== undefined && tookUs <= SLOW_FACTOR * route.medianUs;
 
   // Make the rows.
   const usByText = rollup(waits, totalUs, (wait) => waitText(recording, wait));
-  const largest = isNormal ? [] : largestOf(usByText);
-  const isShort = (text: string): boolean =>
-    usByText.get(text)! < MIN_ROW_RATIO * tookUs && !largest.some((each) => each.text === text);
+  const isShort = (text: string): boolean => usByText.get(text)! < MIN_ROW_RATIO * tookUs;
   const rowsOf = (own: readonly Wait[]): readonly WaitRow[] =>
     groups(own, (wait) => (isShort(waitText(recording, wait)) ? SHORT_WAITS : waitText(recording, wait)))
       .map(([text, alike]) => ({
@@ -89,32 +92,51 @@ export function requestStory(recording: Recording, row: number, usual: UsualRun 
         waits: alike,
         us: totalUs(alike),
         usualUs: text === SHORT_WAITS ? undefined : usualUsBySort?.get(sortOf(recording, alike[0]!)),
-        isLargest: largest.some((each) => each.text === text),
       }))
       .sort((a, b) => placeOf(a) - placeOf(b));
 
-  const isProposalLost = waits.some(({ name, message }) => name === 'message' && isLostProposal(recording, message!));
   return {
-    title: say.title(noun, recording.members[columns.member[row]!], outcome, tookUs),
-    reason: sentences(
-      attemptsText(recording, attempts, outcome === 'answered'),
-      isNormal
-        ? say.isNormal(noun, route.isThroughLeader)
-        : largest.length > 0
-          ? say.waitedFor(attempts.length > 1 ? `The ${noun}` : 'It', largest)
-          : '',
-      isProposalLost ? say.proposalNotRepeated() : '',
-      outcome === 'failed' ? say.endedWith(errors[columns.error[row]!]!) : '',
-      outcome === 'waiting' ? say.stillWaiting() : '',
-    ),
+    ...headingOf(recording, row, { tookUs, route }),
     attempts: followed.map((each, i) => ({
       heading: attempts.length > 1 ? `Attempt ${i + 1}${attemptText(recording, row, attempts[i]!)}` : undefined,
       rows: rowsOf(each.waits),
     })),
-    issuedUs: columns.issuedUs[row]!,
+    faults: faultsDuring(recording, { fromUs: issuedUs, toUs: issuedUs + tookUs }),
+    issuedUs,
     tookUs,
     usualUs: route?.medianUs,
   };
+}
+
+function headingOf(
+  recording: Recording,
+  row: number,
+  { tookUs, route }: { readonly tookUs: number; readonly route: Route | undefined },
+): Pick<RequestStory, 'title' | 'outcome'> {
+  const { columns, errors } = recording.requests;
+  const noun = nounOfRequest(recording, row);
+  const member = recording.members[columns.member[row]!];
+  const title = (verb: string): string =>
+    `A ${noun}${member === undefined ? '' : ` through ${member}`} ${verb} ${durationText(tookUs)}.`;
+  if (Number.isNaN(columns.endedUs[row]!))
+    return { title: title('was still open after'), outcome: 'The run ended before the request did.' };
+  if (columns.error[row] !== -1)
+    return { title: title('failed after'), outcome: `It ended with "${errors[columns.error[row]!]}".` };
+  if (route === undefined || tookUs > SLOW_FACTOR * route.medianUs) return { title: title('took'), outcome: '' };
+  const way = route.isThroughLeader ? 'the leader' : 'a follower';
+  return { title: title('took'), outcome: `That is normal for a ${noun} through ${way}.` };
+}
+
+/** The faults that were in force at some time of a period, in the order of their start. */
+function faultsDuring({ moments }: Recording, { fromUs, toUs }: Period): readonly FaultRow[] {
+  const inForce = faultSpans(moments)
+    .map((span) => (isOverAtOnce(span) ? { ...span, toUs: span.fromUs } : span))
+    .filter((span) => span.fromUs < toUs && (span.toUs > fromUs || span.fromUs === fromUs));
+  // The injections into the members of a zone share one noun, and so do the repetitions of a fault.
+  return groups(inForce, (span) => wordsOfFault(span).noun).map(([text, spans]) => ({
+    text,
+    periods: spans.map((span) => ({ fromUs: Math.max(span.fromUs, fromUs), toUs: Math.min(span.toUs, toUs) })),
+  }));
 }
 
 /** The route to compare with: the request's own, or else the other one of its kind. */
@@ -125,36 +147,12 @@ function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThrou
 
 /** A key that is equal for waits that differ only in their members. */
 function sortOf(recording: Recording, { name, message }: Wait): string {
-  return name === 'message' ? messageNoun(recording, message!) : name;
-}
-
-function largestOf(usByText: ReadonlyMap<string, number>): readonly Pick<WaitRow, 'text' | 'us'>[] {
-  const largest: Pick<WaitRow, 'text' | 'us'>[] = [];
-  for (const [text, us] of [...usByText].sort((a, b) => b[1] - a[1]).slice(0, MAX_RESTATED)) {
-    if (us >= RESTATED_RATIO * (largest[0]?.us ?? 0)) largest.push({ text, us });
-  }
-  return largest;
+  return message === undefined ? name : `${name} ${messageNoun(recording, message)}`;
 }
 
 /** Rows are in the order of their longest waits. */
 function placeOf({ text, waits }: WaitRow): number {
   return text === SHORT_WAITS ? Number.MAX_VALUE : greatest(waits, (wait) => totalUs([wait]))!.fromUs;
-}
-
-function isLostProposal(recording: Recording, row: number): boolean {
-  const { columns, types } = recording.messages;
-  return types[columns.type[row]!] === 'MsgProp' && isLost(recording, row);
-}
-
-/** Says that the client hedged or retried; empty if it did neither. */
-function attemptsText({ members }: Recording, attempts: readonly Attempt[], isAnswered: boolean): string {
-  const [first, ...others] = attempts;
-  if (first === undefined || others.length === 0) return '';
-  if (first.failedUs <= others[0]!.sentUs || others.some(({ isHedge }) => isHedge === 0))
-    return say.retried(attempts.length);
-  const responder = isAnswered ? members[attempts.find(({ isDeciding }) => isDeciding)!.member] : undefined;
-  const asked = [...new Set(others.map(({ member }) => members[member]!))];
-  return say.hedged(members[first.member]!, others[0]!.sentUs - first.sentUs, asked, responder);
 }
 
 /** `, a hedge, sent to m1 after 20 ms: succeeded` */

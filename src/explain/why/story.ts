@@ -2,7 +2,7 @@
  * This folder answers "why?" about single events of a recorded run, for the playground and for reports. This file lists the events
  * that are worth asking about.
  *
- * request-story.ts explains why one request took as long as it did, and leader-change.ts why the leader changed. Both
+ * request-story.ts shows where one request's time went, and leader-change.ts why the leader changed. Both
  * read only the recording (run/recording/), and never run the scenario again.
  */
 

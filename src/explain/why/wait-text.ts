@@ -1,10 +1,7 @@
-/* Names what a request waited for, as a noun phrase that serves both as a label and after "It waited 15 ms for". */
+/* States the fact of a wait (wait-chain.ts) as a clause that is true for the whole wait, such as "m3 knew no leader". */
 
-import { valueAt } from '../../run/recording/lookup.ts';
-import { type Recording, ROLES } from '../../run/recording/recording.ts';
-import { listed } from '../../words/list.ts';
-import { wordsOfFault } from '../words/fault-words.ts';
-import { isLost, type Wait } from './wait-chain.ts';
+import type { Recording } from '../../run/recording/recording.ts';
+import type { WaitFact } from './wait-chain.ts';
 
 const MESSAGE_NOUNS: Readonly<Record<string, string>> = {
   MsgProp: 'proposal',
@@ -30,63 +27,37 @@ export function messageNoun({ messages }: Recording, row: number): string {
   return name === 'MsgApp' && entries[row] === 0 ? 'commit index' : (MESSAGE_NOUNS[name] ?? name);
 }
 
-export function waitText(recording: Recording, wait: Wait): string {
-  const { members } = recording;
-  const who = members[wait.member!];
-  const peers = listed((wait.peers ?? []).map((peer) => members[peer]!));
-  const late = wait.isUnfinished ? ', which did not arrive in time' : '';
-  switch (wait.name) {
-    case 'client':
-      return 'a connection';
-    case 'retry':
-      return "the client's next attempt";
-    case 'request':
-      return `the request to ${who}${late}`;
-    case 'answer':
-      return `the response from ${who}${late}`;
-    case 'queue':
-      return `${who}'s CPU`;
-    case 'round':
-      return `earlier reads at ${who}`;
-    case 'message':
-      return `the ${messageText(recording, wait.message!)}${lossText(recording, wait.message!) ?? late}`;
-    case 'resend':
-      return wait.message === undefined
-        ? `${who}'s next message to ${peers}`
-        : `a retry after the lost ${messageText(recording, wait.message)}`;
-    case 'quorum':
-      return `${peers} to respond to the leader ${who}`;
-    case 'uncommitted':
-      return `the leader ${who}, which had not committed it`;
-    case 'election':
-      return 'a new leader';
-    case 'former-leader':
-      return `${who}, which no longer led`;
-    case 'disk':
-      return `${who}'s disk`;
-    case 'down':
-      return `${who}, which was down`;
-    case 'restarted':
-      return `${who}, which had restarted without the request`;
-    case 'fault':
-      return `${who}, during ${wordsOfFault(wait.fault!).noun.replace(`${who}'s `, 'its ')}`;
-    case 'execute':
-      return `execution at ${who}`;
-    case 'held':
-      // A report of a long run lacks most messages, so the request may have been at any member.
-      return recording.isThinned ? 'steps that this report does not record' : `processing at ${who}`;
-  }
-}
-
-function messageText(recording: Recording, row: number): string {
-  const { from, to } = recording.messages.columns;
-  return `${messageNoun(recording, row)} from ${recording.members[from[row]!]} to ${recording.members[to[row]!]}`;
-}
-
-/** A clause for a message that was lost; undefined for any other. */
-function lossText(recording: Recording, row: number): string | undefined {
-  const { states, messages } = recording;
-  const { to, droppedUs } = messages.columns;
-  if (!isLost(recording, row)) return undefined;
-  return ROLES[valueAt(states[to[row]!]!.role, droppedUs[row]!)] === 'down' ? ', which was down' : ', which was lost';
+export function waitText(recording: Recording, { name, member, message }: WaitFact): string {
+  const { members, messages, isThinned } = recording;
+  const who = members[member!];
+  const [sender, receiver] = [messages.columns.from, messages.columns.to].map((column) => members[column[message!]!]);
+  const noun = message === undefined ? '' : messageNoun(recording, message);
+  const unexecuted = `${who} had not executed the request`;
+  const texts: Readonly<Record<WaitFact['name'], string>> = {
+    client: 'the client had not sent the request',
+    retry: 'the client had not sent the request again',
+    request: `${who} had not received the request`,
+    answer: `the client had not received ${who}'s response`,
+    queue: `the request was queued at ${who}`,
+    round: `${who} was in an earlier ReadIndex round`,
+    unconfirmed: `${who} had no read index for the request`,
+    // The report of a long run has only samples of the log indexes.
+    behind: isThinned ? unexecuted : `${who} had not applied the read index`,
+    uncommitted: isThinned ? unexecuted : `${who} had not committed the write`,
+    execute: unexecuted,
+    restarted: `${who} had restarted without the request`,
+    unsent: `${sender} had not sent the ${noun} to ${receiver}`,
+    message: `the ${noun} was in flight from ${sender} to ${receiver}`,
+    undelivered: `the ${noun} from ${sender} to ${receiver} was undelivered`,
+    lost: `the ${noun} from ${sender} to ${receiver} was lost`,
+    unprocessed: `${receiver} had not processed the ${noun} from ${sender}`,
+    down: `${who} was down`,
+    hung: `${who} was hung`,
+    leaderless: `${who} knew no leader`,
+    'wal-queued': `${who}'s WAL write had not reached the disk`,
+    wal: `${who}'s disk was syncing the WAL`,
+    'backend-queued': `${who}'s database commit had not reached the disk`,
+    backend: `${who}'s disk was syncing the database`,
+  };
+  return texts[name];
 }

@@ -2,19 +2,19 @@
  * Follows one request through the recording of a run: the chain of messages and *waits* (wait-chain.ts) that ended in its response,
  * or that had begun when its client gave up.
  *
- * Example: a write through m2 waits for its MsgProp to the leader m1, the MsgApp to m3, m3's disk, m3's MsgAppResp, the MsgApp that
- * tells m2 of the commit, and the response.
+ * Example: a write through m2 is followed through its MsgProp to the leader m1, the MsgApp to m3, m3's WAL, m3's MsgAppResp, the MsgApp
+ * that tells m2 of the commit, and the response.
  *
  * Members are indexes into `recording.members`, and messages are rows of `recording.messages`. The time of something that never
  * happened is NaN, so every comparison with it is false.
  */
 
-import { min } from 'd3-array';
+import { max, min } from 'd3-array';
 import { type Attempt, attemptsOf } from '../../run/recording/attempts.ts';
-import { reachedUs, valueAt } from '../../run/recording/lookup.ts';
+import { reachedUs } from '../../run/recording/lookup.ts';
 import { type Recording, ROLES } from '../../run/recording/recording.ts';
 import { votersAt } from './blocked-writes.ts';
-import { firstMessage, lastMessage, stepsOf, type Wait, WaitChain } from './wait-chain.ts';
+import { firstMessage, lastMessage, type Period, periodsOf, type Wait, WaitChain } from './wait-chain.ts';
 
 /** An attempt, with its share of the request's latency. */
 export interface FollowedAttempt {
@@ -47,8 +47,7 @@ export function followAttempts(recording: Recording, row: number): readonly Foll
     const toUs = attempt.failedUs < nextUs && !isLastWord ? attempt.failedUs : nextUs;
     const chain = new WaitChain(recording, { fromUs, toUs });
     chain.until(attempt.sentUs, { name: i === 0 ? 'client' : 'retry' });
-    const isAnswered = i === deciding && columns.error[row] === -1;
-    new AttemptFollower(recording, attempt, chain).follow(kinds[columns.kind[row]!]!, isAnswered);
+    new AttemptFollower(recording, attempt, chain).follow(kinds[columns.kind[row]!]!);
     fromUs = toUs;
     const pause: readonly Wait[] = i === deciding && toUs < endUs ? [{ name: 'retry', fromUs, toUs: endUs }] : [];
     return { attempt, waits: [...chain.waits, ...pause], messages: chain.messages };
@@ -68,293 +67,171 @@ class AttemptFollower {
     this.member = attempt.member;
   }
 
-  follow(kind: string, isAnswered: boolean): void {
+  follow(kind: string): void {
     const { attempt, chain, member } = this;
-    const stopped = chain.stopped(member);
-    const maintained = chain.defragmenting(member);
-    chain.until(attempt.receivedUs, { name: 'request', member }, stopped);
-    chain.until(attempt.begunUs, { name: 'queue', member }, stopped);
+    chain.until(attempt.receivedUs, { name: 'request', member });
 
     // The member's part ends when it has made its response, which may be an error, or when its process ends.
-    const roles = stepsOf(this.recording.states[member]!.role, { fromUs: attempt.receivedUs, toUs: chain.endUs });
-    const crashUs = roles.find(({ value }) => ROLES[value] === 'down')?.fromUs ?? Number.NaN;
-    const servedUs = min([attempt.executedUs, crashUs, chain.endUs])!;
-    chain.within(servedUs, () => {
+    const served = { fromUs: attempt.receivedUs, toUs: min([attempt.executedUs, chain.endUs])! };
+    const [crash] = periodsOf(this.recording.states[member]!.role, ROLES.indexOf('down'), served);
+    const execute = { name: 'execute', member } as const;
+    chain.stage(crash?.fromUs ?? served.toUs, execute, () => {
+      chain.until(attempt.begunUs, { name: 'queue', member });
       if (attempt.proposedUs >= 0) this.followWrite();
       else if (attempt.roundUs >= 0 || (kind === 'read' && Number.isNaN(attempt.executedUs))) this.followRead();
-      else if (FORWARDED_KINDS.includes(kind))
-        chain.until(servedUs, { name: 'held', member }, stopped, maintained, chain.leaderless(member));
-      chain.until(
-        attempt.executedUs,
-        { name: 'execute', member },
-        stopped,
-        maintained,
-        chain.writing(member, 'backend'),
-      );
+      else if (FORWARDED_KINDS.includes(kind)) chain.inStage(attempt.executedUs);
+      chain.until(attempt.executedUs, execute, chain.writing(member, 'backend'));
     });
-    if (servedUs === crashUs) chain.until(Number.NaN, { name: 'restarted', member }, stopped);
-    const arrivedUs = isAnswered || attempt.failedUs >= 0 ? chain.endUs : Number.NaN;
-    chain.until(arrivedUs, { name: 'answer', member }, stopped);
+    chain.until(Number.NaN, { name: crash === undefined ? 'answer' : 'restarted', member });
   }
 
   private followWrite(): void {
-    const { attempt, chain, recording } = this;
-    let holder = this.member;
-    if (attempt.proposal >= 0) {
-      chain.via(attempt.proposal, holder);
-      holder = recording.messages.columns.to[attempt.proposal]!;
-    }
-    if (attempt.entry >= 0) this.followEntry(holder);
-    else this.waitInVain(holder, 'MsgAppResp');
+    const { attempt, chain, member } = this;
+    const { states, messages } = this.recording;
+    // The index of a write that nobody has applied is unknown. If the write is committed at all, it comes after all applied entries.
+    const entry = attempt.entry >= 0 ? attempt.entry : max(states, ({ applied }) => max(applied.values))! + 1;
+    const knownUs = reachedUs(states[member]!.committed, entry, attempt.begunUs);
+    chain.stage(knownUs, { name: 'uncommitted', member }, () => {
+      if (attempt.proposal >= 0) chain.via(attempt.proposal);
+      if (attempt.entry >= 0) this.followEntry();
+      else this.followFirstMessage(messages.columns.to[attempt.proposal] ?? member);
+    });
+    this.followApply('execute');
   }
 
-  /** From a member that has the entry, or needs it, until the attempt's member has applied it. */
-  private followEntry(holder: number): void {
+  /** Until the attempt's member knows that the entry is committed. */
+  private followEntry(): void {
     const { chain, member, recording } = this;
     const { entry } = this.attempt;
-    const { to, processedUs, commit, type } = recording.messages.columns;
+    const { to, processedUs, commit } = recording.messages.columns;
     const committedUs = recording.states.map(({ committed }) => reachedUs(committed, entry, this.attempt.begunUs));
     const leader = committedUs.indexOf(min(committedUs)!);
-    if (committedUs[leader]! > chain.nowUs)
-      this.followCommit({ holder, leader, entry, committedUs: committedUs[leader]! });
+    if (committedUs[leader]! > chain.nowUs) this.followCommit(leader, committedUs[leader]!);
 
-    // A follower learns of the commit from a message. If the attempt ended before that, it waited for the first such message.
+    // A follower learns of the commit from a message. If the attempt ended before that, the first such message is followed.
     const knownUs = committedUs[member]!;
+    if (leader === member || knownUs <= chain.nowUs) return;
     const isNotice = (row: number): boolean =>
-      to[row] === member && (commit[row]! >= entry || type[row] === this.typeOf('MsgSnap'));
-    if (leader !== member && !(knownUs <= chain.nowUs)) {
-      const notice =
-        knownUs <= chain.endUs
-          ? lastMessage(recording, { fromUs: 0, toUs: knownUs }, (row) => isNotice(row) && processedUs[row] === knownUs)
-          : firstMessage(recording, { fromUs: committedUs[leader]!, toUs: recording.endUs }, isNotice);
-      if (notice !== undefined) chain.via(notice, member);
-      else if (knownUs <= chain.endUs)
-        this.followCommit({ holder: member, leader: member, entry, committedUs: knownUs });
-      const awaited =
-        leader === -1
-          ? ({ name: 'held', member } as const)
-          : ({ name: 'resend', member: leader, peers: [member] } as const);
-      chain.until(knownUs, awaited, chain.stopped(member), chain.leaderless(member));
-    }
-
-    // The Raft loop hands the entry to the applier when it has finished its WAL write.
-    const appliedUs = reachedUs(recording.states[member]!.applied, entry, chain.nowUs);
-    const obstacles = [
-      chain.stopped(member),
-      chain.writing(member, 'wal'),
-      chain.defragmenting(member),
-      chain.writing(member, 'backend'),
-    ];
-    chain.until(appliedUs, { name: 'execute', member }, ...obstacles);
+      to[row] === member &&
+      (commit[row]! >= entry || this.isOfType(row, 'MsgSnap')) &&
+      (processedUs[row] === knownUs || !(knownUs <= chain.endUs));
+    const notice = firstMessage(recording, { fromUs: committedUs[leader]!, toUs: recording.endUs }, isNotice);
+    if (notice !== undefined) chain.via(notice);
   }
 
   /** Follows the replication that completed the quorum. */
-  private followCommit(commit: Record<'holder' | 'leader' | 'entry' | 'committedUs', number>): void {
-    const { holder, leader, committedUs } = commit;
-    // The entry that a read waits for may be older than the read.
-    const sinceUs = this.attempt.proposedUs || 0;
+  private followCommit(leader: number, committedUs: number): void {
     const { chain, recording } = this;
     const { states, disks } = recording;
-    const { from, to, type, processedUs, index, entries, reject } = recording.messages.columns;
-    const processedAt = (atUs: number, name: string, test: (row: number) => boolean): number | undefined => {
-      const isIt = (row: number): boolean =>
-        to[row] === leader && processedUs[row] === atUs && type[row] === this.typeOf(name);
-      return lastMessage(
-        recording,
-        { fromUs: sinceUs, toUs: atUs },
-        (row) => isIt(row) && reject[row] === 0 && test(row),
-      );
-    };
-
-    // A new leader commits older entries only together with one of its own term.
-    const [leadership] = stepsOf(states[leader]!.role, { fromUs: committedUs, toUs: committedUs + 1 });
-    if (leadership!.fromUs >= chain.endUs) {
-      this.waitInVain(holder, 'MsgAppResp');
-      return;
-    }
-    if (leadership!.fromUs > chain.nowUs) {
-      const vote = processedAt(leadership!.fromUs, 'MsgVoteResp', () => true);
-      if (vote !== undefined) chain.via(vote, holder);
-      else chain.until(leadership!.fromUs, { name: 'election', member: leader });
-    }
-    const entry = Math.max(commit.entry, this.firstOwnEntry(leader, committedUs));
+    const { from, to, processedUs, index, entries, reject } = recording.messages.columns;
+    // The entry that a read waits for may be older than the read.
+    const fromUs = this.attempt.proposedUs || 0;
 
     // Without an acknowledgement at the time of the commit, the leader's own disk was the last to store the entry.
-    const ack = processedAt(committedUs, 'MsgAppResp', (row) => index[row]! >= entry);
+    const isAck = (row: number): boolean =>
+      to[row] === leader && processedUs[row] === committedUs && this.isOfType(row, 'MsgAppResp') && reject[row] === 0;
+    const ack = lastMessage(recording, { fromUs, toUs: committedUs }, isAck);
     if (ack !== undefined) {
+      // A new leader commits older entries only together with the first entry of its own term.
+      const { logTerms } = states[leader]!;
+      const ownEntry = logTerms.index[logTerms.term.lastIndexOf(recording.messages.columns.term[ack]!)] ?? 0;
+      const entry = Math.max(this.attempt.entry, ownEntry);
       const follower = from[ack]!;
-      const storedUs =
-        stepsOf(states[follower]!.stored, { fromUs: 0, toUs: committedUs }).findLast(({ value }) => value < entry)
-          ?.toUs ?? 0;
+      const { atUs, values } = states[follower]!.stored;
+      const storedUs = atUs[values.findLastIndex((last, i) => last < entry && atUs[i]! < committedUs) + 1] ?? 0;
       const write = disks.endedUs.findLastIndex(
         (us, row) => us <= storedUs && disks.member[row] === follower && disks.isBackend[row] === 0,
       );
       const carries = (row: number): boolean =>
-        type[row] === this.typeOf('MsgSnap') ||
-        (type[row] === this.typeOf('MsgApp') && index[row]! < entry && entry <= index[row]! + entries[row]!);
+        this.isOfType(row, 'MsgSnap') ||
+        (this.isOfType(row, 'MsgApp') && index[row]! < entry && entry <= index[row]! + entries[row]!);
       const append = lastMessage(
         recording,
-        { fromUs: sinceUs, toUs: storedUs },
+        { fromUs, toUs: storedUs },
         (row) => to[row] === follower && carries(row) && processedUs[row]! <= disks.askedUs[write]!,
       );
       if (append !== undefined) {
-        chain.via(append, leader);
-        chain.inRaftLoop(storedUs, follower);
+        chain.via(append);
+        chain.inStage(storedUs, follower);
       }
-      chain.via(ack, leader);
+      chain.via(ack);
     }
-    chain.inRaftLoop(committedUs, leader);
+    chain.inStage(committedUs, leader);
   }
 
-  /** The index of the first entry of the term that a leader has at this time. */
-  private firstOwnEntry(leader: number, atUs: number): number {
-    const { logTerms, term } = this.recording.states[leader]!;
-    return logTerms.index[logTerms.term.lastIndexOf(valueAt(term, atUs))] ?? 0;
+  /** Until the attempt's member has applied the entry, which its Raft loop hands over only between WAL writes. */
+  private followApply(name: 'execute' | 'behind'): void {
+    const { chain, member } = this;
+    chain.until(this.appliedUs, { name, member }, chain.writing(member, 'wal'), chain.writing(member, 'backend'));
+  }
+
+  private get appliedUs(): number {
+    const { entry, begunUs } = this.attempt;
+    return entry >= 0 ? reachedUs(this.recording.states[this.member]!.applied, entry, begunUs) : Number.NaN;
   }
 
   private followRead(): void {
-    const { attempt, chain, member, recording } = this;
-    const { from, to, type, queuedUs, processedUs } = recording.messages.columns;
-    const { roundUs, confirmedUs } = attempt;
-    chain.until(roundUs, { name: 'round', member }, chain.stopped(member), chain.leaderless(member));
-    if (Number.isNaN(roundUs)) return;
+    const { attempt, chain, member } = this;
+    chain.stage(attempt.roundUs, { name: 'round', member });
+    if (Number.isNaN(attempt.roundUs)) return;
+    chain.stage(attempt.confirmedUs, { name: 'unconfirmed', member }, () => this.followRound());
+    if (Number.isNaN(attempt.confirmedUs)) return;
+    chain.stage(this.appliedUs, { name: 'behind', member }, () => {
+      this.followEntry();
+      chain.inStage(reachedUs(this.recording.states[member]!.committed, attempt.entry, attempt.begunUs));
+      this.followApply('behind');
+    });
+  }
+
+  /** Follows a ReadIndex round. A follower asks its leader, again and again until it has a response. A leader asks its followers. */
+  private followRound(): void {
+    const { chain, member, recording } = this;
+    const { from, queuedUs, processedUs, round } = recording.messages.columns;
+    const { roundUs, confirmedUs, executedUs } = this.attempt;
     // The round may go on after the client has given up.
-    const round = { fromUs: roundUs, toUs: min([confirmedUs, attempt.executedUs, recording.endUs])! };
+    const period = { fromUs: roundUs, toUs: min([confirmedUs, executedUs, recording.endUs])! };
+    const firstProcessed = (type: string, test: (row: number) => boolean): number | undefined =>
+      firstMessage(recording, period, (row) => this.isOfType(row, type) && processedUs[row]! >= 0 && test(row));
 
-    // A follower asks its leader, again and again until it has a response. A leader asks its followers.
-    const isQuestion = (row: number): boolean =>
-      type[row] === this.typeOf('MsgReadIndex') && from[row] === member && queuedUs[row]! >= roundUs;
-    const question = firstMessage(recording, round, (row) => isQuestion(row) && processedUs[row]! >= 0);
-    const leader = question === undefined ? member : to[question]!;
-    if (question !== undefined) chain.via(question, member);
-    const isLeader = valueAt(recording.states[member]!.leader, chain.nowUs, -1) === member;
-    if (isLeader) {
-      // A new leader confirms no read until it has committed an entry of its own.
-      const entry = this.firstOwnEntry(member, chain.nowUs);
-      const committedUs = reachedUs(recording.states[member]!.committed, entry, chain.nowUs);
-      if (committedUs > chain.nowUs && committedUs <= round.toUs)
-        this.followCommit({ holder: member, leader: member, entry, committedUs });
-    }
+    const question = firstProcessed('MsgReadIndex', (row) => from[row] === member && queuedUs[row]! >= roundUs);
+    if (question !== undefined) chain.via(question);
     const confirmation =
-      question === undefined ? this.quorumResponse(round.toUs) : this.readIndexFor(question, round.toUs);
-    if (confirmation !== undefined) chain.via(confirmation, leader);
-
-    if (confirmedUs >= 0) {
-      chain.inRaftLoop(confirmedUs, member);
-      this.followEntry(member);
-    } else if (confirmation !== undefined) {
-      // Raft ignores a confirmation that comes after a change of leader.
-      chain.until(
-        Number.NaN,
-        { name: 'held', member },
-        chain.stopped(member),
-        chain.leaderless(member),
-        chain.writing(member, 'wal'),
-      );
-    } else if (question !== undefined || isLeader) {
-      this.waitInVain(leader, 'MsgHeartbeatResp');
-    } else {
-      this.waitUnasked(firstMessage(recording, round, isQuestion));
-    }
+      question === undefined
+        ? this.quorumResponse(period)
+        : firstProcessed('MsgReadIndexResp', (row) => round[row] === round[question]);
+    if (confirmation === undefined) this.followFirstMessage(recording.messages.columns.to[question!] ?? member);
+    else chain.via(confirmation);
+    if (confirmedUs >= 0) chain.inStage(confirmedUs, member);
   }
 
-  /** The first response to the round of a MsgReadIndex that arrived, or else the first that was sent until `toUs`. */
-  private readIndexFor(question: number, toUs: number): number | undefined {
-    const { type, round, sentUs, processedUs } = this.recording.messages.columns;
-    const period = { fromUs: sentUs[question]!, toUs };
+  /** The response that completed a quorum for the heartbeats that the attempt's member created in this period. */
+  private quorumResponse(period: Period): number | undefined {
+    const { member, recording } = this;
+    const { from, to, queuedUs, processedUs, cause } = recording.messages.columns;
     const isResponse = (row: number): boolean =>
-      type[row] === this.typeOf('MsgReadIndexResp') && round[row] === round[question];
-    return (
-      firstMessage(this.recording, period, (row) => isResponse(row) && processedUs[row]! >= 0) ??
-      firstMessage(this.recording, period, isResponse)
+      this.isOfType(row, 'MsgHeartbeatResp') &&
+      to[row] === member &&
+      queuedUs[cause[row]!]! >= period.fromUs &&
+      processedUs[row]! <= period.toUs;
+    const voters = votersAt(recording, period.fromUs);
+    const responses = voters.flatMap(
+      (voter) =>
+        firstMessage(recording, period, (row) => recording.members[from[row]!] === voter && isResponse(row)) ?? [],
     );
+    return responses.sort((a, b) => processedUs[a]! - processedUs[b]!)[Math.floor(voters.length / 2) - 1];
   }
 
-  /** The rest of a read at a follower whose questions have not reached a leader. @param question the first one, if it sent any */
-  private waitUnasked(question: number | undefined): void {
-    const { chain, member } = this;
-    const { sentUs, to } = this.recording.messages.columns;
-    const obstacles = [chain.stopped(member), chain.leaderless(member)];
-    chain.until(sentUs[question!] ?? Number.NaN, { name: 'held', member }, ...obstacles, chain.writing(member, 'wal'));
-    if (question === undefined) return;
-    chain.messages.push(question);
-    chain.until(Number.NaN, { name: 'message', member, peers: [to[question]!], message: question }, ...obstacles);
-  }
-
-  /** The response that completed a quorum for the heartbeats that the attempt's member has created since now. */
-  private quorumResponse(toUs: number): number | undefined {
-    const responses = this.responsesTo(this.member, 'MsgHeartbeatResp', toUs).flatMap(({ response }) => response ?? []);
-    const { processedUs } = this.recording.messages.columns;
-    const needed = Math.floor(votersAt(this.recording, this.chain.nowUs).length / 2);
-    return responses.sort((a, b) => processedUs[a]! - processedUs[b]!)[needed - 1];
-  }
-
-  /** For each voter to which a leader sends something from now on, the first response of this type that came until `toUs`. */
-  private responsesTo(
-    leader: number,
-    name: string,
-    toUs: number,
-  ): readonly { readonly peer: number; readonly response: number | undefined }[] {
-    const { recording } = this;
-    const { from, to, type, queuedUs, processedUs, cause, reject, term, index } = recording.messages.columns;
-    const period = { fromUs: this.chain.nowUs, toUs };
-    const isNew = (row: number): boolean => from[row] === leader && queuedUs[row]! >= period.fromUs;
-    // An acknowledgement counts only if it goes beyond the entries that the leader had stored before.
-    const minIndex = name === 'MsgAppResp' ? valueAt(recording.states[leader]!.stored, period.fromUs) + 1 : 0;
-    return votersAt(recording, period.fromUs)
-      .map((voter) => recording.members.indexOf(voter))
-      .filter((peer) => firstMessage(recording, period, (row) => isNew(row) && to[row] === peer) !== undefined)
-      .map((peer) => {
-        const isResponse = (row: number): boolean =>
-          type[row] === this.typeOf(name) &&
-          from[row] === peer &&
-          reject[row] === 0 &&
-          index[row]! >= minIndex &&
-          isNew(cause[row]!) &&
-          term[row] === term[cause[row]!] &&
-          processedUs[row]! <= toUs;
-        return { peer, response: firstMessage(recording, period, isResponse) };
-      });
-  }
-
-  /** The rest of an attempt that has reached `holder`, and that no quorum has confirmed with responses of this type. */
-  private waitInVain(holder: number, responseType: string): void {
+  /** For a request that got no further than `holder`: the message that Raft made of it at once, if any, until that is sent. */
+  private followFirstMessage(holder: number): void {
     const { chain, recording } = this;
-    const { from, queuedUs, sentUs } = recording.messages.columns;
-    const rest = { fromUs: chain.nowUs, toUs: chain.endUs };
-    const leaders = stepsOf(recording.states[holder]!.leader, rest);
-    // Another member has the request only because it was taken for the leader.
-    const leadership = leaders.find(({ value }) => value === holder);
-    const ledUntilUs = leadership?.toUs ?? (holder === this.member ? Number.POSITIVE_INFINITY : rest.fromUs);
-    const responses = this.responsesTo(holder, responseType, Math.min(ledUntilUs, rest.toUs));
-    const silent = responses.filter(({ response }) => response === undefined);
-    const lacksQuorum = leadership !== undefined && 2 * silent.length >= votersAt(recording, rest.fromUs).length;
-    const first = firstMessage(
-      recording,
-      { ...rest, toUs: recording.endUs },
-      (row) => from[row] === holder && queuedUs[row]! >= rest.fromUs,
-    );
-    // If Raft made a message of the request at once, that message first waits for the Raft loop.
-    if (first !== undefined && queuedUs[first] === rest.fromUs) {
-      chain.inRaftLoop(sentUs[first]!, holder);
-      chain.messages.push(first);
-    }
-
-    // The request waits for the silent peers if they deny the leader its quorum, and otherwise for the holder itself.
-    const deposed: Wait = { name: 'former-leader', member: holder, fromUs: ledUntilUs, toUs: Number.POSITIVE_INFINITY };
-    const obstacles = [chain.stopped(holder), chain.leaderless(this.member), () => [deposed]];
-    if (lacksQuorum)
-      chain.until(Number.NaN, { name: 'quorum', member: holder, peers: silent.map(({ peer }) => peer) }, ...obstacles);
-    const isUncommitted = leadership !== undefined && this.attempt.proposedUs >= 0;
-    chain.until(
-      Number.NaN,
-      { name: isUncommitted ? 'uncommitted' : 'held', member: holder },
-      ...obstacles,
-      chain.writing(holder, 'wal'),
-    );
+    const { from, queuedUs } = recording.messages.columns;
+    const rest = { fromUs: chain.nowUs, toUs: recording.endUs };
+    const first = firstMessage(recording, rest, (row) => from[row] === holder && queuedUs[row]! >= rest.fromUs);
+    if (first !== undefined && queuedUs[first] === rest.fromUs) chain.untilSent(first);
   }
 
-  private typeOf(name: string): number {
-    return this.recording.messages.types.indexOf(name);
+  private isOfType(message: number, name: string): boolean {
+    const { types, columns } = this.recording.messages;
+    return types[columns.type[message]!] === name;
   }
 }

@@ -1,11 +1,13 @@
 <!--
-  Explains the latency of the request that the user selected, as a waterfall chart: one row for each thing that an attempt
-  waited for, with its duration and the like duration without faults. The request may belong to the *pinned* run, which the current run is compared
-  with. The cluster plays only the current run, so such a request cannot be watched.
+  Shows the latency of the request that the user selected, as a waterfall chart: one row for each fact that held while an attempt
+  waited, with its duration and the like duration without faults. The faults that were in force follow on the same time axis.
+  The request may belong to the *pinned* run, which the current run is compared with. The cluster plays only the current run, so
+  such a request cannot be watched.
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { requestStory, type WaitRow } from '../../explain/why/request-story.ts';
+import type { Period } from '../../explain/why/wait-chain.ts';
 import { durationText } from '../../words/duration.ts';
 import { followMessages } from '../cluster/view.ts';
 import { memberColor } from '../member-color.ts';
@@ -30,7 +32,14 @@ addEventListener('hashchange', () => {
   openedRequest.value = undefined;
 });
 
-const percent = (us: number): string => `${(100 * us) / story.value!.tookUs}%`;
+function barStyle({ fromUs, toUs }: Period, background: string) {
+  const { issuedUs, tookUs } = story.value!;
+  return {
+    left: `${(100 * (fromUs - issuedUs)) / tookUs}%`,
+    width: `${(100 * (toUs - fromUs)) / tookUs}%`,
+    background,
+  };
+}
 
 /** A bar has a minimum width, so the negligible waits of a row are not drawn. */
 const barsOf = ({ waits, us }: WaitRow) => waits.filter(({ fromUs, toUs }) => toUs - fromUs >= us / waits.length / 10);
@@ -45,16 +54,16 @@ function seeMessages(): void {
   <WhyDialog
     v-if="story"
     :title="story.title"
-    :reason="story.reason"
+    :reason="story.outcome"
     :at-us="isOfCurrentRun ? story.issuedUs : undefined"
     @close="openedRequest = undefined"
   >
     <table>
       <thead>
         <tr>
-          <th scope="col">waited for</th>
+          <th scope="col">while it waited</th>
           <td></td>
-          <th scope="col">took</th>
+          <th scope="col">time</th>
           <th scope="col" title="The median request of this kind, in the same run without faults">normal</th>
         </tr>
       </thead>
@@ -62,31 +71,39 @@ function seeMessages(): void {
         <tr v-if="attempt.heading" class="attempt">
           <th scope="rowgroup" colspan="4">{{ attempt.heading }}</th>
         </tr>
-        <tr v-for="row in attempt.rows" :key="row.text" :class="{ largest: row.isLargest }">
+        <tr v-for="row in attempt.rows" :key="row.text">
           <th scope="row">{{ row.text }}</th>
           <td class="track">
             <i
               v-for="wait in barsOf(row)"
               :key="wait.fromUs"
-              :style="{
-                left: percent(wait.fromUs - story.issuedUs),
-                width: percent(wait.toUs - wait.fromUs),
-                background: wait.member === undefined ? 'var(--soft)' : memberColor(wait.member),
-              }"
+              :style="barStyle(wait, wait.member === undefined ? 'var(--soft)' : memberColor(wait.member))"
             />
           </td>
           <td>{{ durationText(row.us) }}</td>
           <td>{{ (row.usualUs ?? 0) < 50 ? '–' : durationText(row.usualUs!) }}</td>
         </tr>
       </tbody>
-      <tfoot>
+      <tbody class="total">
         <tr>
           <th scope="row">total</th>
           <td></td>
           <td>{{ durationText(story.tookUs) }}</td>
           <td>{{ story.usualUs === undefined ? '–' : durationText(story.usualUs) }}</td>
         </tr>
-      </tfoot>
+      </tbody>
+      <tbody class="faults">
+        <tr class="attempt">
+          <th scope="rowgroup" colspan="4">
+            {{ story.faults.length > 0 ? 'Faults in force meanwhile' : 'No fault was in force meanwhile.' }}
+          </th>
+        </tr>
+        <tr v-for="{ text, periods } in story.faults" :key="text">
+          <th scope="row">{{ text }}</th>
+          <td class="track"><i v-for="(period, i) in periods" :key="i" :style="barStyle(period, 'var(--trouble)')" /></td>
+          <td colspan="2"></td>
+        </tr>
+      </tbody>
     </table>
     <p v-if="!isOfCurrentRun" class="pinned">This request is from the run that yours is compared with. Only your run can be played.</p>
     <template v-if="isOfCurrentRun && hasClusterCard" #actions>
@@ -116,7 +133,7 @@ td {
   white-space: nowrap;
 }
 thead th:first-child {
-  width: 44%;
+  width: 48%;
   text-align: left;
 }
 thead th {
@@ -124,8 +141,7 @@ thead th {
   color: var(--soft);
   font-size: 13px;
 }
-tbody th,
-tfoot th {
+tbody th {
   padding: 3px 16px 3px 0;
   line-height: 1.25;
   text-align: left;
@@ -153,17 +169,12 @@ td:last-child {
   height: 14px;
   min-width: 3px;
   border-radius: 4px;
-  opacity: 0.55;
 }
-.largest th,
-.largest td:nth-child(3) {
-  font-weight: 600;
+.faults tr:only-child th {
+  border: 0;
 }
-.largest i {
-  opacity: 1;
-}
-tfoot th,
-tfoot td {
+.total th,
+.total td {
   border-top: 1px solid var(--line);
   font-weight: 600;
 }

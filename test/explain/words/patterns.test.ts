@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { patternsText, UNPRINTED } from './patterns.ts';
+import { patternsText } from './patterns.ts';
 
 /*
  * Covers every sentence that explains a run, a sweep or a drill, with counts of zero, one, two and many. After changing the
@@ -10,10 +10,6 @@ const text = patternsText();
 
 test('the generated sentences match patterns.txt', async () => {
   await expect(text).toMatchFileSnapshot('./patterns.txt');
-});
-
-test('every sentence pattern has an example', () => {
-  expect(UNPRINTED).toEqual([]);
 });
 
 test.each([

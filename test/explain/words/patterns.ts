@@ -8,7 +8,6 @@ import { pairedResultOf } from '../../../src/explain/verdict/paired-result.ts';
 import { rangeText } from '../../../src/explain/verdict/range.ts';
 import { amountClause, missingClause } from '../../../src/explain/words/damage-words.ts';
 import { wordsOfFault } from '../../../src/explain/words/fault-words.ts';
-import * as why from '../../../src/explain/words/why-words.ts';
 import { namesOf, RUN_METRICS } from '../../../src/run/measuring/metrics.ts';
 import { NO_SUMMARY } from '../../../src/run/summary/summary.ts';
 import { drillVerdicts, sweeps } from './outcomes.ts';
@@ -23,58 +22,6 @@ const MISSING = [
   [3, 3],
   [4, 7],
 ] as const;
-type Examples<Module> = {
-  readonly [Name in keyof Module as Module[Name] extends (...args: never) => string
-    ? Name
-    : never]: readonly (Module[Name] extends (...args: infer Args) => string ? Readonly<Args> : never)[];
-};
-
-const WHYS: Examples<typeof why> = {
-  title: [
-    ['write', 'm2', 'answered', 53_000],
-    ['read', 'm2', 'failed', 4000],
-    ['stale read', undefined, 'failed', 5 * S],
-    ['write', 'm2', 'waiting', 580 * S],
-  ],
-  isNormal: [
-    ['write', true],
-    ['read', false],
-  ],
-  waitedFor: [
-    ['The read', [{ text: "m2's disk", us: 640_000 }]],
-    [
-      'It',
-      [
-        { text: "m2's disk", us: 640_000 },
-        { text: 'a new leader', us: 230_000 },
-      ],
-    ],
-    [
-      'It',
-      [
-        { text: 'm1, which was down', us: S },
-        { text: 'a new leader', us: 230_000 },
-      ],
-    ],
-  ],
-  hedged: [
-    ['m3', 20_000, ['m1'], 'm1'],
-    ['m3', 20_000, ['m1', 'm2'], undefined],
-  ],
-  retried: [[3]],
-  proposalNotRepeated: [[]],
-  endedWith: [['etcdserver: too many requests']],
-  stillWaiting: [[]],
-};
-
-const MODULES = [['Why a single request took so long', why, WHYS]] as const;
-
-type Patterns = Readonly<Record<string, (...args: unknown[]) => string>>;
-
-/** Patterns that have no example. */
-export const UNPRINTED: readonly string[] = MODULES.flatMap(([, module, examples]) =>
-  Object.entries(module).flatMap(([name, value]) => (typeof value === 'function' && !(name in examples) ? [name] : [])),
-);
 
 function paragraph(name: string, lines: readonly string[]): string {
   return [name, ...lines.map((line) => `  ${line === '' ? '(nothing)' : line}`)].join('\n');
@@ -137,15 +84,6 @@ function comparisonParagraphs(): readonly string[] {
 
 export function patternsText(): string {
   const parts = [
-    ...MODULES.flatMap(([title, module, examples]) => [
-      `# ${title}`,
-      ...Object.entries<readonly (readonly unknown[])[]>(examples).map(([name, calls]) =>
-        paragraph(
-          name,
-          calls.map((args) => (module as unknown as Patterns)[name]!(...args)),
-        ),
-      ),
-    ]),
     '# Damage',
     ...damageParagraphs(),
     paragraph(

@@ -45,8 +45,8 @@ describe('the stages of a request', () => {
         expect(brokenRows(recording)).toEqual([]);
         const slowest = slowestRequest(recording);
         if (slowest === undefined) return;
-        const { title, reason } = requestStory(recording, slowest, { recording, routes: routesOf(recording) });
-        expect(`${title} ${reason}`).not.toMatch(/NaN|undefined|Infinity/);
+        const { title, outcome } = requestStory(recording, slowest, { recording, routes: routesOf(recording) });
+        expect(`${title} ${outcome}`).not.toMatch(/NaN|undefined|Infinity/);
       }),
       { seed, numRuns: 25 },
     );
@@ -69,7 +69,7 @@ describe('the stages of a request', () => {
   test('show that a write was forwarded to a dead leader', () => {
     const { recording } = recorded(SHIPPED.get('leader-crash')!);
     const story = requestStory(recording, slowestRequest(recording)!, { recording, routes: routesOf(recording) });
-    expect(story.title).toBe('A write through m3 got no response for 7 s.');
-    expect(story.reason).toContain('for the proposal from m3 to m1, which was down.');
+    expect(story.title).toBe('A write through m3 failed after 7 s.');
+    expect(story.attempts[0]!.rows[0]!.text).toBe('the proposal from m3 to m1 was lost');
   });
 });
