@@ -29,7 +29,7 @@ import TimeCard from './time/time-card.vue';
 import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
 
-const { run, valid, failure, replication } = session;
+const { hasResult, isStale, valid, failure, replication } = session;
 /** The question to show as a heading; empty if the menu of questions already highlights it. */
 const question = computed(() => {
   const isOnTop = content === undefined && QUESTIONS.some(({ text }) => text === askedQuestion.value);
@@ -65,7 +65,7 @@ async function reveal(): Promise<void> {
   <p v-if="notice" class="notice" role="status">{{ notice }}</p>
   <p v-if="failure" class="failure" role="alert">{{ failure }}</p>
   <template v-if="openedCounterexample">
-    <ViolationLine v-if="run" :counterexample="openedCounterexample" />
+    <ViolationLine v-if="hasResult" :counterexample="openedCounterexample" />
   </template>
   <div v-else-if="valid" :class="{ beside: panel === 'yaml' }">
     <div>
@@ -83,16 +83,16 @@ async function reveal(): Promise<void> {
       </p>
       <SentenceLine />
       <button v-if="isAnswerHidden && !showsSweep" type="button" class="main reveal" @click="reveal">Show the answer</button>
-      <VerdictLine v-else-if="run && !showsSweep" ref="verdict" tabindex="-1" />
+      <VerdictLine v-else-if="hasResult && !showsSweep" ref="verdict" tabindex="-1" />
     </div>
     <EditorPanel />
   </div>
   <SweepCard v-if="valid && showsSweep" />
-  <template v-else-if="run">
+  <template v-else-if="hasResult">
     <template v-if="!isAnswerHidden">
       <RecordedLine />
       <TimeCard class="whole" />
-      <div class="grid">
+      <div class="grid" :class="{ stale: isStale }">
         <ClusterCard />
         <ChartsCard />
       </div>
@@ -119,6 +119,11 @@ async function reveal(): Promise<void> {
   grid-template-columns: 1.08fr 1fr;
   gap: 20px;
   align-items: start;
+}
+/* The picture and the charts of an earlier scenario fade, but only after a delay, since most runs finish at once. */
+.stale {
+  opacity: 0.4;
+  transition: opacity 0.2s 0.5s;
 }
 .question {
   max-width: 1200px;

@@ -1,8 +1,8 @@
-/* The run of one question stays on the page while the next question is computed. The two must never be compared. */
+/* The page never shows one scenario with the result of another, and never compares the runs of two questions. */
 
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, startChromium } from './chromium.ts';
+import { open, SMALL_RUN, startChromium } from './chromium.ts';
 
 /**
  * Records every headline in `headlines`. While `stalled` is set, a simulation whose scenario contains that text never ends.
@@ -10,7 +10,7 @@ import { open, startChromium } from './chromium.ts';
  */
 const OBSERVE = `
   globalThis.headlines = new Set();
-  const record = () => headlines.add(document.querySelector('.answer strong').textContent);
+  const record = () => document.querySelectorAll('.answer strong').forEach((each) => headlines.add(each.textContent));
   record();
   new MutationObserver(record).observe(document.body, { subtree: true, childList: true, characterData: true });
   const { postMessage } = Worker.prototype;
@@ -25,6 +25,7 @@ const FIRST_ANSWER = expect.stringContaining('takes over');
 
 const headlinesOf = (page: Page): Promise<string[]> => page.evaluate('[...headlines]');
 const answerOf = (page: Page) => page.getByRole('region', { name: 'The answer' });
+const resultsOf = (page: Page) => answerOf(page).or(page.locator('#cluster, .time'));
 const currentAnswerOf = (page: Page) => answerOf(page).and(page.locator(':not(.old)'));
 
 describe('switching to another question in the playground', { tags: 'chromium' }, () => {
@@ -64,11 +65,34 @@ describe('switching to another question in the playground', { tags: 'chromium' }
   test('shows no comparison if stopped between the two runs, and resumes after an edit', async () => {
     const page = await askAndStop(PICK_LEADER, 'leader-only');
     expect(await headlinesOf(page)).toEqual([FIRST_ANSWER]);
-    expect(await answerOf(page).textContent()).not.toContain('(instead of');
-    expect(await currentAnswerOf(page).count()).toBe(0);
+    expect(await resultsOf(page).count()).toBe(0);
     await editNumber(page);
     await answerOf(page).getByText(/^Yes/).waitFor();
     expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, 'Comparing…', expect.stringMatching(/^Yes/)]);
+  });
+
+  test('shows no result while the new question runs, and saves that question under its own name', async () => {
+    const page = await ask(PICK_LEADER, 'name: leader-only');
+    await page.waitForFunction(() => 'hasStalled' in globalThis);
+    expect(await resultsOf(page).count()).toBe(0);
+    await page.getByRole('button', { name: 'Share' }).click();
+    expect(await page.getByRole('button', { name: 'As a PNG' }).count()).toBe(0);
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Save as an interactive report' }).click();
+    expect((await download).suggestedFilename()).toBe('leader-only.html');
+  });
+
+  test('drops the earlier result if the run of an edit is stopped, and can run the edit again', async () => {
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
+    await page.evaluate(`globalThis.stalled = 'name: small'; ${OBSERVE}`);
+    await page.getByRole('heading', { level: 1 }).getByRole('spinbutton').last().press('ArrowUp');
+    await page.getByRole('button', { name: 'Stop', exact: true }).click();
+    await page.getByText('stopped before its end').waitFor();
+    expect(await resultsOf(page).count()).toBe(0);
+    await page.evaluate("stalled = ''");
+    await page.getByRole('button', { name: 'Run it again' }).click();
+    await currentAnswerOf(page).waitFor();
+    expect(troubles).toEqual([]);
   });
 
   test('does not show the old metrics as "before" after Stop and an edit', async () => {

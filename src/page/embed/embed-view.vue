@@ -23,7 +23,7 @@ import EmbedCluster from './embed-cluster.vue';
 
 const props = defineProps<{ address: string }>();
 
-const { run, failure, valid } = session;
+const { run, hasResult, failure, valid } = session;
 const embed = computed(() => parseEmbed(props.address));
 const chart = computed(() => charts.find(({ name }) => name === embed.value.shows));
 
@@ -75,7 +75,7 @@ watchEffect(() => {
       <SentenceLine :only="embed.drag ?? ''" />
       <p v-if="failure || dragProblem" class="problem" role="alert">{{ failure ?? dragProblem }}</p>
       <button v-if="isAnswerHidden" type="button" class="main reveal" @click="isAnswerHidden = false">Show the answer</button>
-      <template v-else-if="run">
+      <template v-else-if="hasResult">
         <p class="answer">
           <strong aria-live="polite">{{ currentAnswer.answer }}</strong>
           <span v-if="currentVerdict?.isDifference">{{ unbroken(currentAnswer.range) }} <MoreRunsOffer /></span>

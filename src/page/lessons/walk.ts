@@ -26,7 +26,7 @@ export interface Walk {
   readonly steps: ComputedRef<readonly LessonStep[]>;
   /** The number of the current step, from 1. */
   readonly reached: ComputedRef<number>;
-  /** Whether there is a run to show. Just after switching lessons, it is still the previous lesson's run. */
+  /** Whether this lesson has a run to show. */
   readonly hasRun: ComputedRef<boolean>;
   /** The step's text, or the lesson's summary while its run is being simulated. */
   readonly text: ComputedRef<string>;
@@ -146,7 +146,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     steps,
     reached,
     guess,
-    hasRun: computed(() => hasBegun.value),
+    hasRun: computed(() => hasBegun.value && originalRun.value !== undefined),
     text: computed(() => {
       const { kind, stop } = step.value;
       if (guess.value !== undefined) return guess.value.question;

@@ -1,6 +1,6 @@
 <!-- A bar with a Stop button that appears while a slow simulation runs. It also stops a run that exceeds the time limit. -->
 <script setup lang="ts">
-import { onBeforeUnmount, ref, watch } from 'vue';
+import { computed, onBeforeUnmount, ref, watch } from 'vue';
 import { session } from '../session.ts';
 import { place } from './place.ts';
 
@@ -13,6 +13,8 @@ const TIMEOUT_FACTOR = 5;
 
 const isLong = ref(false);
 const wasStopped = ref(false);
+/** A schedule of `check` has no text, and a text with errors cannot run. */
+const canRestart = computed(() => session.text.value === session.valid.value?.text);
 let timers: ReturnType<typeof setTimeout>[] = [];
 
 function clear(): void {
@@ -45,7 +47,10 @@ onBeforeUnmount(clear);
     <template v-if="isLong">This scenario takes a while to simulate.</template>
     <template v-else>The simulation was stopped before its end.</template>
     <button v-if="isLong" type="button" @click="stop">Stop</button>
-    <a v-else-if="place.kind !== 'embed'" href="#/">Back to the first question</a>
+    <template v-else>
+      <button v-if="canRestart" type="button" @click="session.write(session.text.value)">Run it again</button>
+      <a v-if="place.kind !== 'embed'" href="#/">Back to the first question</a>
+    </template>
   </p>
 </template>
 

@@ -38,7 +38,8 @@ export const askedQuestion = computed((): string => {
   const text = session.text.value;
   // Until the run has finished, an example question is recognised by its scenario's text.
   const pending = session.run.value?.text === text ? undefined : QUESTIONS.find(({ scenario }) => scenario === text);
-  const example = pending ?? QUESTIONS.find(({ name }) => name === currentVerdict.value?.question);
+  const answered = session.hasResult.value ? currentVerdict.value?.question : undefined;
+  const example = pending ?? QUESTIONS.find(({ name }) => name === answered);
   const fromMenu = ofMenu.value;
   const isOpen = fromMenu?.scenario === text && (fromMenu.pinned === undefined || session.isComparing.value);
   return ownQuestion.value.trim() || (example?.text ?? (isOpen ? fromMenu.text : ''));

@@ -64,9 +64,10 @@ export async function saveReport(run: PlayedRun): Promise<void> {
     isOneRun: true,
     sweepResults: plan.value && !shared?.hidesAnswer ? await packData(savedResultsOf(plan.value)) : undefined,
   };
-  const title = `${shared?.question ?? run.settings.name}: etcdsim`;
+  const { name } = run.schedule === undefined ? session.valid.value!.settings : run.settings;
+  const title = `${shared?.question ?? name}: etcdsim`;
   const html = reportDocument(emptyPage(), { title, sections, content: own });
-  saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
+  saveFile(`${fileNameOf(name)}.html`, html, 'text/html');
 }
 
 /** What the file shows without scripts: the sweep if one is open, and otherwise the run. */

@@ -35,8 +35,8 @@ export const sweepSettings = computed(() => new SweepSettings(session.valid.valu
 
 /** The metric of the single run's headline, or else the most important one that the run has. */
 export const askedMetric = computed((): string | undefined => {
-  const metrics = session.run.value?.result.metrics;
-  if (metrics === undefined) return undefined;
+  if (!session.hasResult.value) return undefined;
+  const { metrics } = session.run.value!.result;
   // The headline may be about an election, which no balancer changes. Two balancers do differ in `total`, the start-up time.
   const hasTwoBalancers = !['', form.value.balancer].includes(form.value.otherBalancer);
   if (hasTwoBalancers && plainVerdict.value?.figure?.metric === 'total') return 'total';
