@@ -53,7 +53,7 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
     await page.keyboard.press('Shift+ArrowRight');
     for (let i = 0; i < 100 && !(await why.isVisible()); i++) await page.keyboard.press('ArrowRight');
     await why.click();
-    await page.getByRole('dialog', { name: 'm2 leads because m1 was killed.' }).waitFor();
+    await page.getByRole('dialog', { name: /^m2 was elected after it heard nothing from m1/ }).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
     expect(troubles).toEqual([]);

@@ -1,24 +1,23 @@
-/* Explains a leader change in a recorded run. The recording's `moments` are its notable events, such as campaigns and faults. */
+/* Describes a leader change in a recorded run. The recording's `moments` are its notable events, such as campaigns and faults. */
 
-import { faultSpans } from '../../run/recording/fault-spans.ts';
 import type { Recording } from '../../run/recording/recording.ts';
 import { durationText } from '../../words/duration.ts';
-import { wordsOfFault } from '../words/fault-words.ts';
-import { Silences } from './silence.ts';
+import { listed, sentences } from '../../words/list.ts';
+import { faultsDuring } from './faults-during.ts';
 import type { NarratedEvent } from './story.ts';
 
-/** Why another member leads, as a short chain of causes. */
+/** What led up to an election. It blames no fault, since a recording shows only what coincided. */
 export interface LeaderChange {
-  /** `m2 leads because m1 was killed.` */
+  /** `m2 was elected after it heard nothing from m1 for 1.3 s.` */
   readonly title: string;
-  /** The time without a leader. */
+  /** How long the election took, and the faults that were in force. */
   readonly reason: string;
-  /** From the first cause to the election, in the order in which they happened. */
-  readonly causes: readonly NarratedEvent[];
+  /** The last events up to the election, in the order in which they happened. */
+  readonly events: readonly NarratedEvent[];
 }
 
 /**
- * Explains an election.
+ * Describes an election.
  *
  * @param story the recording's events in words, in chronological order
  * @param electedUs when the member became the leader
@@ -43,25 +42,24 @@ export function leaderChange(
     return {
       title: `${member} leads because ${cause.from} handed over to it.`,
       reason: `That took ${durationText(electedUs - campaign!.atUs)}.`,
-      causes: between(story, sinceUs, electedUs).slice(-5),
+      events: between(story, sinceUs, electedUs).slice(-5),
     };
   }
   if (cause?.kind !== 'leader-silent' || cause.leader === undefined) {
-    return { title: `${member} was elected.`, reason: '', causes: between(story, sinceUs, electedUs).slice(-5) };
+    return { title: `${member} was elected.`, reason: '', events: between(story, sinceUs, electedUs).slice(-5) };
   }
 
-  // The election timer fired. Find out why the old leader was silent, and start the chain at that fault, if there is one.
+  // The election timer fired.
   const { leader, silentUs } = cause;
-  const silence = { member, leader, silentUs, atUs: campaign!.atUs };
-  const why = new Silences(recording).causeOf(silence) ?? `it heard nothing from ${leader}`;
   const silentSinceUs = campaign!.atUs - silentUs;
-  const injection = faultSpans(moments).findLast(
-    (fault) => fault.fromUs <= campaign!.atUs && why === wordsOfFault(fault).past,
-  );
+  const faults = faultsDuring(recording, { fromUs: silentSinceUs, toUs: campaign!.atUs }).map(({ text }) => text);
   return {
-    title: `${member} leads because ${why}.`,
-    reason: `Nothing was heard from ${leader} for ${durationText(silentUs)}, and the election took ${durationText(electedUs - campaign!.atUs)}.`,
-    causes: between(story, Math.min(injection?.fromUs ?? silentSinceUs, silentSinceUs), electedUs).slice(-6),
+    title: `${member} was elected after it heard nothing from ${leader} for ${durationText(silentUs)}.`,
+    reason: sentences(
+      faults.length === 0 ? 'No fault was in force meanwhile.' : `In force meanwhile: ${listed(faults)}.`,
+      `The election took ${durationText(electedUs - campaign!.atUs)}.`,
+    ),
+    events: between(story, silentSinceUs, electedUs).slice(-6),
   };
 }
 

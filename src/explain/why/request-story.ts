@@ -8,13 +8,12 @@
 
 import { greatest, groups, rollup, sum } from 'd3-array';
 import type { Attempt } from '../../run/recording/attempts.ts';
-import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
 import type { Recording } from '../../run/recording/recording.ts';
 import { durationText } from '../../words/duration.ts';
-import { wordsOfFault } from '../words/fault-words.ts';
+import { type FaultRow, faultsDuring } from './faults-during.ts';
 import { nounOfRequest } from './request-noun.ts';
 import { isThroughLeader, type Route, type UsualRun } from './routes.ts';
-import type { Period, Wait } from './wait-chain.ts';
+import type { Wait } from './wait-chain.ts';
 import { messageNoun, waitText } from './wait-text.ts';
 import { followAttempts } from './waits.ts';
 
@@ -31,14 +30,6 @@ interface AttemptRows {
   /** `Attempt 2, a hedge, sent to m1 after 20 ms: succeeded`; undefined if the request had only one attempt. */
   readonly heading: string | undefined;
   readonly rows: readonly WaitRow[];
-}
-
-/** A fault that was in force while a request waited. */
-export interface FaultRow {
-  /** `m3's partition from its peers` */
-  readonly text: string;
-  /** The parts of the request's time in which it was in force. They are empty periods for a fault that is over at once. */
-  readonly periods: readonly Period[];
 }
 
 /** Where a request's time went, beside a normal request. */
@@ -125,18 +116,6 @@ function headingOf(
   if (route === undefined || tookUs > SLOW_FACTOR * route.medianUs) return { title: title('took'), outcome: '' };
   const way = route.isThroughLeader ? 'the leader' : 'a follower';
   return { title: title('took'), outcome: `That is normal for a ${noun} through ${way}.` };
-}
-
-/** The faults that were in force at some time of a period, in the order of their start. */
-function faultsDuring({ moments }: Recording, { fromUs, toUs }: Period): readonly FaultRow[] {
-  const inForce = faultSpans(moments)
-    .map((span) => (isOverAtOnce(span) ? { ...span, toUs: span.fromUs } : span))
-    .filter((span) => span.fromUs < toUs && (span.toUs > fromUs || span.fromUs === fromUs));
-  // The injections into the members of a zone share one noun, and so do the repetitions of a fault.
-  return groups(inForce, (span) => wordsOfFault(span).noun).map(([text, spans]) => ({
-    text,
-    periods: spans.map((span) => ({ fromUs: Math.max(span.fromUs, fromUs), toUs: Math.min(span.toUs, toUs) })),
-  }));
 }
 
 /** The route to compare with: the request's own, or else the other one of its kind. */

@@ -2,7 +2,7 @@
  * This folder answers "why?" about single events of a recorded run, for the playground and for reports. This file lists the events
  * that are worth asking about.
  *
- * request-story.ts shows where one request's time went, and leader-change.ts why the leader changed. Both
+ * request-story.ts shows where one request's time went, and leader-change.ts what led up to an election. Both
  * read only the recording (run/recording/), and never run the scenario again.
  */
 
@@ -85,7 +85,7 @@ class Narrator {
         const { member, atUs, cause } = moment;
         if (cause.kind !== 'leader-silent' || cause.leader === undefined) return momentText(moment);
         const { leader, silentUs } = cause;
-        if (this.silences.stallOf({ member, leader, atUs, silentUs }) === undefined) return momentText(moment);
+        if (this.silences.stallOf({ leader, atUs, silentUs }) === undefined) return momentText(moment);
         const waits = `${leader} has waited for its disk for ${durationText(silentUs)}`;
         return `${waits} and sends nothing, so ${member} ${campaignText(moment.preVote)}.`;
       }

@@ -1,4 +1,4 @@
-<!-- Explains the election that the user selected (`openedElection`, its time) with the chain of events that led to it. -->
+<!-- Describes the election that the user selected (`openedElection`, its time) with the chain of events that led to it. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { leaderChange } from '../../explain/why/leader-change.ts';
@@ -18,13 +18,13 @@ const change = computed(() => {
     v-if="change"
     :title="change.title"
     :reason="change.reason"
-    :at-us="change.causes[0]?.atUs ?? openedElection!"
+    :at-us="change.events[0]?.atUs ?? openedElection!"
     @close="openedElection = undefined"
   >
     <ol>
-      <li v-for="(cause, i) in change.causes" :key="i">
-        <time>{{ timeText((cause.atUs - startUs) / 1e6) }}</time>
-        <span>{{ cause.text }}</span>
+      <li v-for="(event, i) in change.events" :key="i">
+        <time>{{ timeText((event.atUs - startUs) / 1e6) }}</time>
+        <span>{{ event.text }}</span>
       </li>
     </ol>
   </WhyDialog>

@@ -30,15 +30,15 @@ test('a slow disk is named as the cause of an election', () => {
 });
 
 test.each([
-  ['crash', 'm2 leads because m1 was killed.'],
-  ['slow-disk, extra: 3s', "m2 leads because one write to m1's disk took 3 s."],
-  ['partition', 'm2 leads because m1 was partitioned from its peers.'],
-])('a change of leader is explained by its cause: %s', (action, title) => {
+  ['crash', "m1's crash"],
+  ['slow-disk, extra: 3s', "m1's slow disk"],
+  ['partition', "m1's partition from its peers"],
+])('a change of leader states the silence before it, and the faults in force: %s', (action, noun) => {
   const faults = `[{at: 3s, action: ${action}, target: leader, for: 4s}]`;
   const { recording } = recorded(SHIPPED.get('balancers')!, { faults });
   const elected = recording.moments.find(({ kind, atUs }) => kind === 'became-leader' && atUs > recording.startUs)!;
   const change = leaderChange(recording, storyOf(recording), elected.atUs)!;
-  expect(change.title).toBe(title);
-  expect(change.causes[0]!.text).toMatch(/^m1/);
-  expect(change.causes.at(-1)!.text).toMatch(/^m2 leads/);
+  expect(change.title).toMatch(/^m2 was elected after it heard nothing from m1 for 1\.\d s\.$/);
+  expect(change.reason).toContain(`In force meanwhile: ${noun}.`);
+  expect(change.events.at(-1)!.text).toMatch(/^m2 leads/);
 });
