@@ -2,7 +2,7 @@
 
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, SMALL_RUN, startChromium } from './chromium.ts';
+import { linkTo, open, SMALL_RUN, startChromium } from './chromium.ts';
 
 /** Moves the pointer upwards along the left edge of a chart, until it is over a dot. @returns the dot's tooltip */
 async function pointAtLowestDot(page: Page, chart: Locator): Promise<string> {
@@ -25,6 +25,15 @@ async function titleAfterClick(page: Page): Promise<string> {
 /** `a write to m2: 152 ms` becomes `A write through m2 took 152 ms.` */
 const titleFor = (tooltip: string): string =>
   tooltip.replaceAll('\u00a0', ' ').replace(/^a (.*) to (\w+): ([^,]*).*/, 'A $1 through $2 took $3.');
+
+/** Its slowest request lasts over a thousand times as long as a message. */
+const NEAR_CRASH = `name: near
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 1ms } } }
+workload: { kind: open-loop, operations: put, rate: 5/s }
+faults: [{ at: 1s, action: crash, target: m1 }]
+stop: { after: 20s }
+`;
 
 const latencyCharts = (page: Page) => page.getByRole('slider', { name: /^Request latency/ });
 
@@ -76,5 +85,24 @@ describe("a request's dialog", { tags: 'chromium' }, () => {
     expect(Math.min(...(await leftEdges('.aside')))).toBeLessThan(requestPx!);
     expect(requestPx).toBeGreaterThan((await diagram.boundingBox())!.x);
     expect(troubles).toEqual([]);
+  });
+
+  test('leads to a diagram whose zoom buttons are free on a phone, and whose "−" zooms out', async () => {
+    const viewport = { width: 390, height: 664 };
+    const { page } = await open(browser, { hash: await linkTo(NEAR_CRASH), reducedMotion: 'reduce', viewport });
+    await page.getByRole('button', { name: 'why?', exact: true }).click();
+    await page.getByRole('button', { name: 'See its messages' }).click();
+    const zoomOut = page.getByRole('button', { name: 'show a longer time' });
+    const bar = (await page.locator('.time.card').boundingBox())!;
+    expect((await page.locator('#cluster').boundingBox())!.y).toBeGreaterThanOrEqual(bar.y + bar.height);
+
+    // The request and its response move closer together.
+    const lengthPx = async (): Promise<number> => {
+      const [request, answer] = await page.locator('.request.caused, .answer.caused').all();
+      return Math.abs((await answer!.boundingBox())!.x - (await request!.boundingBox())!.x);
+    };
+    const before = await lengthPx();
+    await zoomOut.click();
+    expect(await lengthPx()).toBeLessThan(before);
   });
 });

@@ -60,10 +60,6 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
 </template>
 
 <style scoped>
-/* Below the time bar. */
-.card {
-  scroll-margin: 112px 0 12px;
-}
 .card h2 {
   container-type: inline-size;
   gap: 6px;

@@ -76,6 +76,7 @@ const diagram = computed(() =>
     toUs: fromUs.value + 2 * spanUs.value,
     scale: scale.value,
     yOf,
+    rowHeight: rowHeight.value,
     followed: followed.value,
   }),
 );
@@ -127,7 +128,10 @@ function onWheel(event: WheelEvent): void {
 }
 function widen(factor: number): void {
   const { typicalUs } = ways.value!;
-  spanUs.value = Math.min(1000 * typicalUs, Math.max(typicalUs, spanUs.value * factor));
+  // The window of a followed request may lie outside the usual limits.
+  const minUs = Math.min(typicalUs, spanUs.value);
+  const maxUs = Math.max(1000 * typicalUs, recording.value.endUs - recording.value.startUs, spanUs.value);
+  spanUs.value = Math.min(maxUs, Math.max(minUs, spanUs.value * factor));
 }
 onMounted(() => {
   observer.observe(frame.value!);
@@ -190,7 +194,7 @@ onBeforeUnmount(() => observer.disconnect());
               <line :x1="arrow.x1" :y1="arrow.y1" :x2="arrow.x2" :y2="arrow.y2" class="reach" />
               <line :x1="arrow.x1" :y1="arrow.y1" :x2="arrow.x2" :y2="arrow.y2" class="way" />
               <text v-if="arrow.way.lostUs > 0" :x="arrow.x2" :y="arrow.y2 + 5" text-anchor="middle" class="lost">×</text>
-              <circle v-else :cx="arrow.x2" :cy="arrow.y2" r="2.6" class="end" />
+              <circle v-else-if="arrow.way.arrivedUs >= 0" :cx="arrow.x2" :cy="arrow.y2" r="2.6" class="end" />
             </g>
             <template v-for="arrow in diagram.arrows" :key="arrow.way.key">
               <text v-if="arrow.label" :x="arrow.label.x" :y="arrow.label.y" class="label">{{ arrow.way.label }}</text>

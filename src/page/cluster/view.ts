@@ -18,7 +18,12 @@ export const followed = computed(() => {
 /** Brings the cluster into view, unless it is there already. */
 export async function showCluster(): Promise<void> {
   await nextTick();
-  document.querySelector('#cluster')?.scrollIntoView({ block: 'nearest' });
+  const card = document.querySelector<HTMLElement>('#cluster');
+  if (card === null) return;
+  // The time bar sticks to the top of the window, and its height depends on its marks.
+  const barPx = document.querySelector('.time.card')?.clientHeight ?? 0;
+  card.style.scrollMargin = `${barPx + 16}px 0 12px`;
+  card.scrollIntoView({ block: card.clientHeight + barPx > innerHeight ? 'start' : 'nearest' });
 }
 
 /** Shows all messages that a request caused, with the cursor in their middle. */

@@ -53,6 +53,8 @@ export interface DiagramFrame {
   /** Pixels per µs. */
   readonly scale: number;
   readonly yOf: (endpoint: WayPoint) => number;
+  /** The distance between two neighbouring lines. */
+  readonly rowHeight: number;
   /** If given, the ways of this request are always drawn, and only they are labelled. */
   readonly followed?: FollowedRequest | undefined;
 }
@@ -82,19 +84,19 @@ export function readableSpanUs(ways: Ways, atUs: number): number {
 
 /** Draws a stretch of a run. x = 0 is at `fromUs`. */
 export function diagramOf(recording: Recording, ways: Ways, frame: DiagramFrame): Diagram {
-  const { fromUs, scale, yOf, followed } = frame;
+  const { fromUs, scale, yOf, rowHeight, followed } = frame;
   const x = (atUs: number): number => (atUs - fromUs) * scale;
   const { shown, isSample } = waysToDraw(ways, frame);
   const space = new LabelSpace();
   const notes = notesOf(recording, frame, space);
   const labels = new Map<Way, Arrow['label']>();
 
-  // The arrow of a lost message ends halfway.
+  // The arrow of a message that never arrived ends half a row before its receiver, where it touches nobody's line.
   const arrows = shown.map((way): Arrow => {
-    const [y1, y2] = [yOf(way.from), yOf(way.to)];
-    const isLost = Number.isNaN(way.arrivedUs);
-    const endUs = isLost ? way.sentUs + way.usualUs / 2 : way.arrivedUs;
-    return { way, x1: x(way.sentUs), y1, x2: x(endUs), y2: isLost ? (y1 + y2) / 2 : y2, label: undefined };
+    const [x1, y1, y2] = [x(way.sentUs), yOf(way.from), yOf(way.to)];
+    if (way.arrivedUs >= 0) return { way, x1, y1, x2: x(way.arrivedUs), y2, label: undefined };
+    const share = 1 - rowHeight / 2 / Math.max(rowHeight, Math.abs(y2 - y1));
+    return { way, x1, y1, x2: x(way.sentUs + share * way.usualUs), y2: y1 + share * (y2 - y1), label: undefined };
   });
 
   // Try three positions along each arrow for its label.

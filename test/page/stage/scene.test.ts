@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { simulate } from '../../../src/page/simulate.ts';
+import { diagramOf } from '../../../src/page/stage/diagram.ts';
 import { decisiveVoteUs, electionsOf, openingUs } from '../../../src/page/stage/elections.ts';
 import { EventTimes } from '../../../src/page/stage/event-times.ts';
 import { followRequest } from '../../../src/page/stage/followed-request.ts';
@@ -68,6 +69,20 @@ describe('stepping through a run', () => {
     expect(times.before(startUs)).toBe(startUs);
     expect(times.after(endUs)).toBe(endUs);
   });
+});
+
+test("the arrow of a message that never arrives ends on nobody's line", () => {
+  const crashUs = recording.moments.find(({ kind }) => kind === 'fault-struck')!.atUs;
+  const { arrows } = diagramOf(recording, new Ways(recording), {
+    fromUs: crashUs - 100_000,
+    toUs: crashUs + 2_000_000,
+    scale: 0.001,
+    rowHeight: 100,
+    yOf: ({ kind, number }) => (kind === 'client' ? 0 : 100 + 100 * number),
+  });
+  const undelivered = arrows.filter(({ way }) => Number.isNaN(way.arrivedUs));
+  expect(undelivered.some(({ y1, y2 }) => Math.abs(y2 - y1) > 100)).toBe(true);
+  expect(new Set(undelivered.map(({ y2 }) => Math.round(y2) % 100))).toEqual(new Set([50]));
 });
 
 test('playback starts just before the leader is killed', () => {
