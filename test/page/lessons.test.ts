@@ -5,9 +5,10 @@ import type { JudgedRun } from '../../src/explain/verdict/verdict.ts';
 import { LESSONS, matchesSearch } from '../../src/page/lessons/index.ts';
 import { type Lesson, stepsOf } from '../../src/page/lessons/lesson.ts';
 import { QUESTIONS } from '../../src/page/lessons/questions.ts';
-import { missingWrites, staleRead } from '../../src/page/lessons/stale-read.ts';
+import { missingWrites, staleRead, staleReadLesson } from '../../src/page/lessons/stale-read.ts';
 import { type ReplayedSchedule, type RunReply, replay, simulate } from '../../src/page/simulate.ts';
 import { electionsOf } from '../../src/page/stage/elections.ts';
+import { valueAt } from '../../src/run/recording/lookup.ts';
 
 function judged(answer: RunReply): JudgedRun {
   if (answer.kind !== 'ran')
@@ -117,6 +118,16 @@ describe('the claims in the lessons', () => {
   test('the split vote takes more than two campaigns to elect a leader', () => {
     const [first] = electionsOf(told('split-vote').recording);
     expect(first!.campaigns).toBeGreaterThan(2);
+  });
+
+  test('the partitioned member has caught up where the lesson on stale reads says so', () => {
+    const stale = told('stale-read');
+    const atUs = staleReadLesson.stops.at(-1)!.atUs(stale)!;
+    const [leader, , cutOff] = stale.recording.states.map(({ stored, applied }) => [
+      valueAt(stored, atUs),
+      valueAt(applied, atUs),
+    ]);
+    expect(cutOff).toEqual(leader);
   });
 
   test('the stale read misses acknowledged writes', () => {

@@ -78,6 +78,16 @@ function answersAlone(run: JudgedRun): boolean {
   return firstRequest(run, isAnswered) !== undefined;
 }
 
+/** When the partitioned member first has stored and applied all that the others have, after it is connected again. */
+function caughtUpUs(run: JudgedRun): number | undefined {
+  const healedUs = firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN;
+  const { states } = run.recording;
+  const own = states[CUT_OFF]!;
+  const isLevel = (log: 'stored' | 'applied', atUs: number): boolean =>
+    states.every((other) => valueAt(other[log], atUs) <= valueAt(own[log], atUs));
+  return own.applied.atUs.find((us) => us > healedUs && isLevel('stored', us) && isLevel('applied', us));
+}
+
 export const staleReadLesson: ScenarioLesson = {
   name: 'stale-read',
   title: 'Stale reads: quick answers may be old',
@@ -102,12 +112,7 @@ export const staleReadLesson: ScenarioLesson = {
       },
     },
     {
-      atUs: (run) => {
-        const healedUs = firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN;
-        const { applied } = run.recording.states[CUT_OFF]!;
-        const missed = valueAt(run.recording.states[0]!.applied, healedUs);
-        return applied.atUs.find((_, i) => applied.values[i]! >= missed);
-      },
+      atUs: caughtUpUs,
       leadUs: 400_000,
       text: () =>
         'm3 is connected again and receives what it has missed. Its answers are as new as those of the others, until the next time.',
