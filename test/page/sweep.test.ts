@@ -166,6 +166,18 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await tableOf(page)).toEqual(table);
   });
 
+  test('keeps its finished runs over a reload', async () => {
+    const { page, press, card } = await opened(1280);
+    await card.getByLabel('Points').fill('2');
+    await card.getByLabel('Runs each').fill('2');
+    await press('Run');
+    const table = await tableOf(page);
+    await page.waitForFunction("sessionStorage.getItem('etcdsim sweep') !== null");
+    await page.addInitScript(GATE.replace('allowed = 4', 'allowed = 0'));
+    await page.reload();
+    expect(await tableOf(page)).toEqual(table);
+  });
+
   test('is saved with its results, which the file shows without simulating the sweep again', async () => {
     const { page, press, card } = await opened(1280);
     await card.getByLabel('Points').fill('2');

@@ -1,4 +1,7 @@
-/* Runs the playground's sweeps on threads, and keeps the results of the last few. The sweep's card starts and stops them. */
+/*
+ * Runs the playground's sweeps on threads, and keeps the results of the last few. The sweep's card starts and stops them.
+ * The results of the sweep that ran last are also stored in the browser tab, so that they survive a reload.
+ */
 
 import { LRUCache } from 'lru-cache';
 import { ref, shallowRef } from 'vue';
@@ -6,7 +9,10 @@ import type { CellResult } from '../../analysis/judging/cell.ts';
 import { readableAssertions } from '../../analysis/judging/cell-assertions.ts';
 import { withoutAssertedRefusals } from '../../analysis/judging/judgement.ts';
 import type { PlannedRun } from '../../analysis/sweep/planned-runs.ts';
+import { packData, unpackData } from '../../explain/recording/packed.ts';
 import { settingsOfCell } from '../../scenario/sweep/cell-settings.ts';
+import { readFromTab, storeInTab } from '../navigation/tab-storage.ts';
+import { content } from '../report/content.ts';
 import { SimulationThread } from '../simulation-thread.ts';
 import { errorText, type SweepPlan } from './plan.ts';
 
@@ -18,6 +24,8 @@ const threads = Array.from(
 
 /** Results are shown at most this often, since each time all statistics are computed again. */
 const SHOW_MS = 250;
+/** A running sweep stores its results this often. */
+const STORE_MS = 5000;
 
 /** Finished runs by `runKey`. Plans that differ only in their number of replications share them. */
 type Results = Map<string, Pick<CellResult, 'metrics' | 'conditions'>>;
@@ -41,9 +49,11 @@ export class RunningSweep {
 
   async start(): Promise<void> {
     const { text, set, runs, scenario } = this.plan;
-    const pending = runs.filter((run) => !this.results.has(runKey(run)));
     this.isRunning.value = true;
     this.failure.value = '';
+    await restored;
+    const pending = runs.filter((run) => !this.results.has(runKey(run)));
+    const storing = setInterval(() => void storeResults(this.plan), STORE_MS);
     const work = async (thread: SimulationThread): Promise<void> => {
       for (let run = pending.shift(); run !== undefined; run = pending.shift()) {
         const reply = await thread.run({
@@ -64,6 +74,8 @@ export class RunningSweep {
       }
     };
     await Promise.all(threads.map(work));
+    clearInterval(storing);
+    void storeResults(this.plan);
     this.show();
     this.isRunning.value = false;
   }
@@ -94,15 +106,56 @@ export function savedResultsOf({ cellsKey }: SweepPlan): SavedResults {
   return [...(recentResults.get(cellsKey) ?? [])];
 }
 
-/** Takes over the runs of a saved file. Call it before the sweep's card shows the plan. */
-export function restoreResults({ cellsKey }: SweepPlan, saved: SavedResults): void {
-  if (!recentResults.has(cellsKey)) recentResults.set(cellsKey, new Map(saved));
+/** Takes over the runs of a saved file, or those from before a reload. */
+export function restoreResults({ cellsKey }: Pick<SweepPlan, 'cellsKey'>, saved: SavedResults): void {
+  const results = resultsOf(cellsKey);
+  for (const [key, result] of saved) results.set(key, result);
+  for (const sweep of recent.values()) sweep.show();
 }
+
+function resultsOf(cellsKey: string): Results {
+  const results = recentResults.get(cellsKey) ?? new Map();
+  recentResults.set(cellsKey, results);
+  return results;
+}
+
+const STORAGE_KEY = 'etcdsim sweep';
+/** Larger results are not stored, so that the tab's storage keeps room for typed text. */
+const MAX_STORED_CHARACTERS = 2e6;
+/** What results depend on besides their plan. The file may have been replaced before the reload. */
+const ORIGIN = JSON.stringify([__BUILD__, content?.files, content?.plugIns]);
+/** Whether a reload would lose finished runs, because they could not be stored. */
+let areResultsAtRisk = false;
+
+interface StoredResults extends Pick<SweepPlan, 'cellsKey'> {
+  readonly origin: string;
+  readonly saved: SavedResults;
+}
+
+async function storeResults(plan: SweepPlan): Promise<void> {
+  const stored: StoredResults = { origin: ORIGIN, cellsKey: plan.cellsKey, saved: savedResultsOf(plan) };
+  if (stored.saved.length === 0) return;
+  const packed = await packData(stored);
+  areResultsAtRisk = packed.length > MAX_STORED_CHARACTERS || !storeInTab(STORAGE_KEY, packed);
+}
+
+const restored = unpackData(readFromTab(STORAGE_KEY) ?? '').then(
+  (data) => {
+    const stored = data as StoredResults;
+    if (stored.origin === ORIGIN) restoreResults(stored, stored.saved);
+  },
+  // The tab has stored no sweep.
+  () => undefined,
+);
+
+// The browser asks the user before it discards the page.
+addEventListener('beforeunload', (event) => {
+  if (areResultsAtRisk) event.preventDefault();
+});
 
 /** The runs of a plan. Another metric or baseline needs no new runs, and more replications need only the additional runs. */
 export function runningSweepOf(plan: SweepPlan): RunningSweep {
-  const results = recentResults.get(plan.cellsKey) ?? new Map();
-  recentResults.set(plan.cellsKey, results);
+  const results = resultsOf(plan.cellsKey);
   const key = `${plan.runs.length} ${plan.cellsKey}`;
   const sweep = recent.get(key) ?? new RunningSweep(plan, results);
   recent.set(key, sweep);
