@@ -1,5 +1,6 @@
 /* The page never shows one scenario with the result of another, and never compares the runs of two questions. */
 
+import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { open, SMALL_RUN, startChromium } from './chromium.ts';
@@ -80,6 +81,19 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     const download = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Save as an interactive report' }).click();
     expect((await download).suggestedFilename()).toBe('leader-only.html');
+  });
+
+  test('saves both runs of a comparison as static text', async () => {
+    const page = await ask(PICK_LEADER);
+    await answerOf(page).getByText(/^Yes/).waitFor();
+    await page.getByRole('button', { name: 'Share' }).click();
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Save as an interactive report' }).click();
+    const html = readFileSync(await (await download).path(), 'utf8');
+    const text = await page.evaluate<string>(
+      `new DOMParser().parseFromString(${JSON.stringify(html)}, 'text/html').querySelector('#report').textContent`,
+    );
+    expect(text).toMatch(/Yes, it saves.*routed by pick leader.*routed by round robin/s);
   });
 
   test('drops the earlier result if the run of an edit is stopped, and can run the edit again', async () => {

@@ -9,18 +9,21 @@ import { reportDocument } from '../../explain/report/document.ts';
 import { runSection } from '../../explain/report/run-section.ts';
 import type { ReportSection, SectionCell } from '../../explain/report/section.ts';
 import { sweepReport } from '../../explain/sweep/sweep-report.ts';
+import { verdictOf } from '../../explain/verdict/verdict.ts';
 import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { sentences } from '../../words/list.ts';
 import { content, type SavedContent } from '../report/content.ts';
 import { openedFailures } from '../report/opened.ts';
 import { type PlayedRun, session } from '../session.ts';
-import { plainVerdict } from '../shown-run.ts';
+import { currentVerdict, plainVerdict } from '../shown-run.ts';
 import { toSweptScenario } from '../sweep/plan.ts';
 import { runningSweepOf, savedResultsOf } from '../sweep/running-sweep.ts';
 import { plan } from '../sweep/shown-sweep.ts';
 import { findings } from '../verdict/experiments.ts';
 import { headlineOf } from '../verdict/headline.ts';
+import { currentAnswer } from '../verdict/more-runs.ts';
 import { withoutSecrets } from './link.ts';
-import { shownRun } from './question.ts';
+import { askedQuestion, shownRun } from './question.ts';
 
 /** Hands a file to the reader, as a download. */
 export function saveFile(name: string, content: Blob | string, type = 'text/plain'): void {
@@ -70,10 +73,15 @@ export async function saveReport(run: PlayedRun): Promise<void> {
   saveFile(`${fileNameOf(name)}.html`, html, 'text/html');
 }
 
-/** What the file shows without scripts: the sweep if one is open, and otherwise the run. */
+/** What the file shows without scripts: the sweep if one is open, and otherwise the run, or both runs of a comparison. */
 function staticSections(run: PlayedRun | undefined, failures: readonly string[]): readonly ReportSection[] {
-  if (plan.value === undefined)
-    return run === undefined ? [] : [{ ...runSection(run, headlineOf(run, plainVerdict.value!)), evidence: failures }];
+  if (plan.value === undefined) {
+    if (run === undefined) return [];
+    const own = { ...runSection(run, headlineOf(run, plainVerdict.value!)), evidence: failures };
+    const pinned = session.pinned.value;
+    if (pinned === undefined || pinned.text === run.text) return [own];
+    return [comparisonSection(), own, runSection(pinned, headlineOf(pinned, verdictOf(pinned)))];
+  }
   const cells = runningSweepOf(plan.value).cells.value;
   const { runs, metric } = plan.value;
   if (cells.length < runs.length || (metric !== undefined && !cells.some(({ metrics }) => metric in metrics))) {
@@ -86,6 +94,15 @@ function staticSections(run: PlayedRun | undefined, failures: readonly string[])
     ...section,
     table: table && { ...table, rows: table.rows.map((row) => ({ cells: row.cells.map(unlinked) })) },
   }));
+}
+
+/** The result of a comparison: that of all pairs of runs if they have finished, and otherwise that of the pair on the page. */
+function comparisonSection(): ReportSection {
+  const { answer, range, means } = currentAnswer.value;
+  const verdict = currentVerdict.value!;
+  const question = [askedQuestion.value || 'A comparison of the two scenarios below'];
+  if (means !== '') return { question, answer, reason: sentences(`${range}.`, means), notes: [] };
+  return { question, answer: verdict.answer, reason: verdict.reason, notes: ['This is one run of each scenario.'] };
 }
 
 /** The page as it was before it showed anything. */
