@@ -38,6 +38,20 @@ describe("the playground's headline", () => {
     },
   );
 
+  const WRITES = `name: mine
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 10ms } } }
+workload: { kind: sequential, operations: put, count: 20 }`;
+
+  test.each([
+    [{ 'client.balancer': 'pick-leader' }, {}, /^The change to pick leader saves /],
+    [{}, { 'client.balancer': 'pick-leader' }, /^The change to round robin costs /],
+    [{}, { faults: '[{ at: 0s, action: egress-delay, target: m1, delay: 30ms }]' }, /^Removing the fault saves /],
+  ])('names the change from the pinned run: %j against %j', (own, other, answer) => {
+    const run = recorded(WRITES, own);
+    expect(headlineOf(run, verdictOf(run), recorded(WRITES, other)).answer).toMatch(answer);
+  });
+
   test('explains that the run ended before the leader was killed', () => {
     expect(ask('election', { 'workload.count': '4' }).headline.reason).toMatch(/ended before .* at 3 s\.$/);
   });

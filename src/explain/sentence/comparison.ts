@@ -57,6 +57,20 @@ export function distanceChange(settings: ResolvedScenario, other: ResolvedScenar
   return { byUs, subject: `${durationText(Math.abs(byUs))} ${byUs > 0 ? 'more' : 'less'} ${kind}` };
 }
 
+/** A longer phrase does not fit into a headline. */
+const MAX_SUBJECT_CHARACTERS = 40;
+
+/** The change from the other scenario to this one, as the subject of a sentence: `The change to pick leader`. */
+export function changeSubject(settings: ResolvedScenario, other: ResolvedScenario): string {
+  const distance = distanceChange(settings, other);
+  if (distance !== undefined) return distance.subject;
+  const [own, instead] = [differingWords(settings, other), differingWords(other, settings)];
+  if (own !== '' && instead !== '' && own.length <= MAX_SUBJECT_CHARACTERS) return `The change to ${own}`;
+  const isOnlyFaultsRemoved =
+    other.faults.length > 0 && withoutDelays({ ...other, faults: [] }) === withoutDelays(settings) && own === '';
+  return isOnlyFaultsRemoved ? `Removing the ${other.faults.length === 1 ? 'fault' : 'faults'}` : 'The change';
+}
+
 const DESCRIBED_DEFAULTS = { data: {}, choices: SHIPPED_CHOICES, lengthUs: 0 };
 
 function withoutDelays({ cluster, network, client, workload, faults, stop }: ResolvedScenario): string {

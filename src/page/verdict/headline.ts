@@ -4,7 +4,7 @@
  * direct answer instead, such as "m2 takes over after 1.3 s." A comparison with a *pinned* run gets the difference.
  */
 import { metricTitle } from '../../explain/report/metric-words.ts';
-import { differingWords, distanceChange } from '../../explain/sentence/comparison.ts';
+import { changeSubject, differingWords, distanceChange } from '../../explain/sentence/comparison.ts';
 import { isNotable, resultText } from '../../explain/sweep/comparison-words.ts';
 import type { Verdict, VerdictMetric } from '../../explain/verdict/answer.ts';
 import { differenceText, differenceVerdict } from '../../explain/verdict/difference.ts';
@@ -37,7 +37,7 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
   const question = run.settings.name;
   if (pinned !== undefined) {
     const change = distanceChange(run.settings, pinned.settings);
-    const difference = differenceVerdict(run, pinned, change?.subject);
+    const difference = differenceVerdict(run, pinned, changeSubject(run.settings, pinned.settings));
     if (difference === undefined) return verdict;
     const answer = pickLeaderAnswer(run, pinned, difference.difference, difference.figure);
     const isAsked = answer !== undefined || (question === 'distance' && change?.byUs === ASKED_DELAY_US);
@@ -64,7 +64,7 @@ export function meanAnswerOf(
   const { outcome, paired } = result;
   let answer = needsMoreRuns(result) ? 'Undecided: the difference may be chance.' : `${capital(resultText(outcome))}.`;
   if (isNotable(outcome)) {
-    const subject = distanceChange(run.settings, pinned.settings)?.subject ?? 'The change';
+    const subject = changeSubject(run.settings, pinned.settings);
     answer =
       pickLeaderAnswer(run, pinned, paired.difference, figure) ?? differenceText(paired.difference, figure, subject);
   }
