@@ -23,7 +23,7 @@ import ViolationLine from './report/violation-line.vue';
 import SentenceLine from './sentence/sentence-line.vue';
 import { session } from './session.ts';
 import { askedQuestion, isAnswerHidden } from './share/question.ts';
-import { isSweeping, toggleSweep } from './sweep/shown-sweep.ts';
+import { isSweeping, sweptText, toggleSweep } from './sweep/shown-sweep.ts';
 import SweepCard from './sweep/sweep-card.vue';
 import TimeCard from './time/time-card.vue';
 import VerdictLine from './verdict/verdict-line.vue';
@@ -82,6 +82,7 @@ async function reveal(): Promise<void> {
         its settings with <code>etcdsim sweep {{ sweepName }}</code>.
       </p>
       <SentenceLine />
+      <p v-if="sweptText" class="sweep varied">{{ sweptText }}</p>
       <button v-if="isAnswerHidden && !showsSweep" type="button" class="main reveal" @click="reveal">Show the answer</button>
       <VerdictLine v-else-if="hasResult && !showsSweep" ref="verdict" tabindex="-1" />
     </div>
@@ -140,6 +141,9 @@ async function reveal(): Promise<void> {
 .sweep {
   margin-bottom: 6px;
   color: var(--soft);
+}
+.varied {
+  margin: 10px 0 0;
 }
 .sweep .plain {
   min-height: 0;

@@ -4,7 +4,7 @@ import { scenarioIn } from '../../src/explain/sweep/axis-words.ts';
 import { QUESTIONS } from '../../src/page/lessons/questions.ts';
 import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.ts';
 import { offeredMetrics } from '../../src/page/sweep/metrics.ts';
-import { planOf, type SweepPlan } from '../../src/page/sweep/plan.ts';
+import { planOf, type SweepPlan, variedText } from '../../src/page/sweep/plan.ts';
 import { SweepSettings } from '../../src/page/sweep/settings.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { parsePath, valueAt } from '../../src/scenario/path.ts';
@@ -90,6 +90,11 @@ describe('every setting in the sweep form has a valid suggested range', { tags: 
   });
 });
 
+test('the sweep form does not offer the marks of faults as metrics', () => {
+  const names = ['errors', 'not_injected: faults[0] (crash at 20 s)', 'unfinished: faults[1] (restart at 3 s)'];
+  expect(offeredMetrics(names, names[1]).map(({ name }) => name)).toEqual(['errors']);
+});
+
 test("the sweep form gives metrics unique, readable names, and lists the question's metric first", () => {
   const { metrics } = recorded(QUESTIONS.at(-1)!.scenario).result;
   const offered = offeredMetrics(Object.keys(metrics), 'after_fault_new_leader');
@@ -125,6 +130,10 @@ workload: { kind: sequential, operations: put, count: 1 }`);
     const { text, set, scenario } = planOf(own, FORM) as SweepPlan;
     const cell = scenarioIn({ text, set, axes: scenario.sweep.axes }, { 'client.balancer': 'pick-leader' });
     expect(cell?.client.balancer).toEqual(own.settings.client.balancer);
+    expect(variedText(planOf(own, FORM) as SweepPlan, 'Delay')).toBe(
+      'The sweep varies "Delay" from 0 ms to 9 ms, and routes by round-robin or pick-leader, in place of what the scenario says. ' +
+        'Balancer options: pick-leader with poll-interval = 30s.',
+    );
   });
 
   test('enables the measurement that the selected metric requires', () => {

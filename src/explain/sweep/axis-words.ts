@@ -280,7 +280,23 @@ export function wordsOf(scenario: VariedScenario): {
     i === otherAxes.length - 1 ? '.' : ';',
   ]);
   sentence.splice(endOfMembersClause(baseSentence), 0, ...hostDelayParts(hostDelays));
-  return { question: [...sentence, ...rest], axes: worded };
+  const options = balancerOptionsText(scenario);
+  return { question: [...sentence, ...rest, ...(options === '' ? [] : [` ${options}`])], axes: worded };
+}
+
+/** The balancers' options that no axis varies: `Balancer options: pick-leader with poll-interval = 2s.` Empty if there are none. */
+export function balancerOptionsText(varied: VariedScenario): string {
+  const axis = balancerAxisOf(varied.axes);
+  const variedPaths = varied.axes.flatMap((each) => (each === axis ? [] : pathsSetBy(each)));
+  const cells = axis?.values.slice(0, MAX_WORDED).map((value) => ({ [axis.path]: value })) ?? [{}];
+  const texts = cells.flatMap((cell) => {
+    const { name, options = {} } = scenarioIn(varied, cell)?.client.balancer ?? {};
+    const written = Object.entries(options)
+      .filter(([key]) => !variedPaths.some((path) => path.startsWith(`${BALANCER_AXIS}.${key}`)))
+      .map(([key, value]) => `${key} = ${typeof value === 'object' ? JSON.stringify(value) : value}`);
+    return written.length === 0 ? [] : `${name} with ${listed(written)}`;
+  });
+  return texts.length === 0 ? '' : `Balancer options: ${[...new Set(texts)].join('; ')}.`;
 }
 
 /** The index of the first part after `the 3 members of etcd have no added delay`. */

@@ -18,10 +18,13 @@ export interface OfferedMetric {
 /** Whether `--metrics` takes the text as the name of one metric, and not as a list, a pattern or another option. */
 export const isMetricName = (text: string): boolean => /^\w[^,*\p{C}]*$/u.test(text);
 
+/** A name such as `not_injected: faults[0] (crash at 20 s)` only marks a run, and measures nothing. */
+export const isMeasure = (name: string): boolean => parseMetric(name).labels.fault === undefined;
+
 /** @param asked the metric that the scenario's question is about, which comes first */
 export function offeredMetrics(names: Iterable<string>, asked: string | undefined): readonly OfferedMetric[] {
   const ordered = inReadingOrder([...names].filter(isMetricName));
-  const distinct = [...new Set(asked === undefined ? ordered : [asked, ...ordered])];
+  const distinct = [...new Set(asked === undefined ? ordered : [asked, ...ordered])].filter(isMeasure);
   const byTitle = Map.groupBy(distinct, titleOf);
   return distinct.map((name) => {
     const title = titleOf(name);

@@ -12,6 +12,7 @@ import { BALANCER_AXIS, type SweepBaseline } from '../../analysis/sweep/baseline
 import { type PlannedRun, plannedRuns } from '../../analysis/sweep/planned-runs.ts';
 import { summaries } from '../../analysis/sweep/summaries.ts';
 import { knownChoices, readScenario } from '../../explain/read-scenario.ts';
+import { balancerOptionsText, plainAxes } from '../../explain/sweep/axis-words.ts';
 import type { SweptScenario } from '../../explain/sweep/swept-scenario.ts';
 import { axisColumns } from '../../report/axis-columns.ts';
 import { sweepCsv } from '../../report/csv.ts';
@@ -20,6 +21,7 @@ import { fullPath } from '../../scenario/find-path.ts';
 import type { ResolvedScenario, ScenarioError, Setting } from '../../scenario/index.ts';
 import { requestedBy } from '../../scenario/on-request.ts';
 import { valueAt } from '../../scenario/path.ts';
+import { eitherOf, sentences } from '../../words/list.ts';
 import { shellWord } from '../../words/shell.ts';
 import type { PlayableScenario } from '../known-runs.ts';
 import type { SweepForm } from './form.ts';
@@ -161,6 +163,15 @@ export function toSweptScenario(
     axis: baseline.axis,
     baseline: baseline.value,
   };
+}
+
+/** Says which settings of the scenario's sentence do not hold for its sweep. @param title that of the swept setting */
+export function variedText(plan: SweepPlan, title: string): string {
+  const swept = toSweptScenario(plan, []);
+  const [setting, balancers] = plainAxes(swept.axes).map(({ values }) => values.map(({ label }) => label));
+  const range = `The sweep varies "${title}" from ${setting![0]} to ${setting!.at(-1)}`;
+  const routing = balancers === undefined ? '' : `, and routes by ${eitherOf(balancers)}`;
+  return sentences(`${range}${routing}, in place of what the scenario says.`, balancerOptionsText(swept));
 }
 
 /** The command's `sweep.csv` with all metrics, as it is without `--metrics`. */

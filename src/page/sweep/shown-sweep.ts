@@ -9,7 +9,8 @@ import { RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.ts';
 import { session } from '../session.ts';
 import { currentVerdict, plainVerdict } from '../shown-run.ts';
 import { BLANK_FORM, type SweepForm } from './form.ts';
-import { planOf } from './plan.ts';
+import { isMeasure } from './metrics.ts';
+import { planOf, variedText } from './plan.ts';
 import { type OfferedSetting, SweepSettings } from './settings.ts';
 
 export const isSweeping = ref(false);
@@ -36,7 +37,9 @@ export const sweepSettings = computed(() => new SweepSettings(session.valid.valu
 /** The metric of the single run's headline, or else the most important one that the run has. */
 export const askedMetric = computed((): string | undefined => {
   if (!session.hasResult.value) return undefined;
-  const { metrics } = session.run.value!.result;
+  const metrics = Object.fromEntries(
+    Object.entries(session.run.value!.result.metrics).filter(([name]) => isMeasure(name)),
+  );
   // The headline may be about an election, which no balancer changes. Two balancers do differ in `total`, the start-up time.
   const hasTwoBalancers = !['', form.value.balancer].includes(form.value.otherBalancer);
   if (hasTwoBalancers && plainVerdict.value?.figure?.metric === 'total') return 'total';
@@ -58,6 +61,11 @@ const planned = computed(() => {
 /** Undefined if no sweep is open, or if its form has a problem. */
 export const plan = computed(() => (planned.value && 'problem' in planned.value ? undefined : planned.value));
 export const formProblem = computed(() => (planned.value && 'problem' in planned.value ? planned.value.problem : ''));
+
+/** What the sweep changes in the scenario; empty if there is no plan. */
+export const sweptText = computed(() =>
+  plan.value ? variedText(plan.value, sweepSettings.value.at(form.value.path)?.title ?? form.value.path) : '',
+);
 
 /** What a link holds of the sweep; undefined if there is no plan. */
 export const sharedSweep = computed(
