@@ -92,7 +92,7 @@ const KINDS: readonly MetricKind[] = [
   {
     metric: 'after_fault_new_leader',
     label: 'new leader after',
-    help: 'From the fault until another member had been elected.',
+    help: 'From the fault until a leader had been elected.',
     // After several leader changes, this election may not be the one that ended the outage in the verdict.
     matters: (_, metrics) => metrics['leader_changes']?.value === 1,
   },
@@ -148,16 +148,18 @@ const KINDS: readonly MetricKind[] = [
 
 const MAX_METRICS = 4;
 
-/** The few metrics that matter beside the answer. */
+/** The few metrics that matter beside the answer. `hasLaterFaults` says that faults were injected at several times. */
 export function keyMetricsOf(
   result: RunResult,
   headlineMetric: string | undefined,
-  { hasFaults = false } = {},
+  { hasFaults = false, hasLaterFaults = false } = {},
 ): readonly KeyMetric[] {
   // The key metrics stand beside the verdict and the timeline, which begin at 0 s.
   const metrics = { ...result.metrics };
   const elections = leaderChangesSinceStart(metrics);
   if (elections !== undefined) metrics['leader_changes'] = { value: elections, unit: 'count' };
+  // That time counts from the last fault, which need not be the one that cost the cluster its leader.
+  if (hasLaterFaults) delete metrics['after_fault_new_leader'];
   return KINDS.filter(({ metric, matters }) => {
     const { value, isSecondary } = metrics[metric] ?? {};
     return (

@@ -1,6 +1,7 @@
 /* Tests that a verdict says what happened to the requests, and how its counts relate to the metrics. */
 
 import { describe, expect, test } from 'vitest';
+import { isDated, wholeRunDamage } from '../../../src/analysis/judging/experiments/damage.ts';
 import { keyMetricsOf } from '../../../src/explain/verdict/key-metrics.ts';
 import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
 import { explainRun, parseScenario } from '../../../src/index.ts';
@@ -20,6 +21,19 @@ function observed(set: Settings): string {
   const { answer, reason } = verdictOf(recorded(PUTS, set));
   return `${answer} ${reason}`;
 }
+
+test('the key metrics give the time until a new leader only if it is clear from which fault it counts', () => {
+  const { result } = recorded(PUTS, { faults: '[{ at: 1s, action: crash, target: m1 }]' });
+  const labels = (hasLaterFaults: boolean) =>
+    keyMetricsOf(result, undefined, { hasLaterFaults }).map(({ label }) => label);
+  expect(labels(false)).toContain('new leader after');
+  expect(labels(true)).not.toContain('new leader after');
+});
+
+test('a damage without a time of its own has none after it was copied from a worker', () => {
+  const damage = wholeRunDamage(recorded(PUTS, {}).summary, 'not-ready');
+  expect(isDated(structuredClone(damage))).toBe(false);
+});
 
 test.each([
   ['benchmark-txn-mixed, consistency: s', 'transaction'],
