@@ -6,7 +6,7 @@
 import type { ReportOfCommand } from '../../explain/report/document.ts';
 import { RunList } from '../../explain/report/run-list.ts';
 import type { ReportSection, SectionRow } from '../../explain/report/section.ts';
-import { capital } from '../../words/list.ts';
+import { capital, sentences } from '../../words/list.ts';
 import { counted } from '../../words/number.ts';
 import { type CheckedOutcome, findingText, type JudgedScenario, outcomeLines } from './assertion-text.ts';
 import { repetitionText } from './failed-run.ts';
@@ -55,7 +55,12 @@ export function withFailuresFirst<Of extends ReportOfCommand>(report: Of, scenar
     commands: repetitions.flatMap((each) => ('command' in each ? each.command : [])),
     notes: [...new Set(repetitions.flatMap((each) => ('missing' in each ? `${capital(repetitionText(each))}.` : [])))],
   };
-  return { ...report, title, sections: [section, ...report.sections], content: runs };
+  // A report that begins with the failure anyway needs no second headline.
+  const [own, ...others] = report.sections;
+  const sections = own?.statesFailure
+    ? [own, { ...section, answer: '', reason: sentences(`${first.heading}.`, section.reason) }, ...others]
+    : [section, ...report.sections];
+  return { ...report, title, sections, content: runs };
 }
 
 function failuresOf(scenarios: readonly JudgedScenario[]): readonly Failure[] {

@@ -27,6 +27,8 @@ export interface ReportSection extends Headline {
   readonly diagramSvg?: string;
   /** Lines to copy into a terminal or a file, below the table. */
   readonly commands?: readonly string[];
+  /** Whether its answer says that an assertion has failed. */
+  readonly statesFailure?: boolean;
   /** Whether a page shows only its question until the reader opens it. */
   readonly isFolded?: boolean;
   /** Paragraphs below the table and the commands. */

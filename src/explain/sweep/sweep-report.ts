@@ -163,7 +163,7 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
     ...(swept.notes ?? []),
   ];
   const { answer, reason } = sweepAnswer(swept);
-  return { question, answer, reason, figure, table, notes };
+  return { question, answer, reason, figure, table, notes, ...(failed.length > 0 && { statesFailure: true }) };
 }
 
 /** An interval narrower than this share of the highest value is invisible in the chart. */

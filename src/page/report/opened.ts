@@ -7,7 +7,6 @@
 import { computed, ref } from 'vue';
 import { registerPlugIns } from '../../explain/read-scenario.ts';
 import { unpackData, unpackRecording } from '../../explain/recording/packed.ts';
-import type { ScenarioRun } from '../../explain/report/content.ts';
 import { textOfRun } from '../../explain/report/run-list.ts';
 import { leaveDraft, resumeDraft } from '../navigation/draft.ts';
 import { panel } from '../navigation/panel.ts';
@@ -32,10 +31,19 @@ export const openedCounterexample = computed(() => {
   return run !== undefined && 'counterexample' in run ? run.counterexample : undefined;
 });
 
+/** The runs that have failed assertions. A report may link to the same run under several numbers, of which only some have them. */
+const failedRuns = computed(() =>
+  (content?.runs ?? []).flatMap((run) =>
+    'scenario' in run && run.failures ? { ...run, failures: run.failures, text: textOfRun(content!, run) } : [],
+  ),
+);
+
 /** The assertions that the open run has failed. An edit makes it another run, of which they say nothing. */
 export const openedFailures = computed(() => {
-  const run = opened.value === undefined ? undefined : (content?.runs[opened.value] as ScenarioRun);
-  return run?.failures && session.run.value?.text === textOfRun(content!, run) ? run.failures : [];
+  if (opened.value === undefined || session.isStale.value) return [];
+  const isOpen = ({ text, replication = 0 }: (typeof failedRuns.value)[number]): boolean =>
+    text === session.run.value?.text && replication === session.replication.value;
+  return [...new Set(failedRuns.value.filter(isOpen).flatMap(({ failures }) => failures))];
 });
 
 /** Shows what the address names: `#run=3` is a run, anything else the report's text. */

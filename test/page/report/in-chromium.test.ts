@@ -87,12 +87,14 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
 
     const { page, troubles } = await open(browser, { file });
     expect(await page.locator('#report strong').first().textContent()).toMatch(/^Failed: put_latency > 1s/);
+    expect(await page.locator('#report strong', { hasText: 'Failed' }).count()).toBe(1);
     await page.addInitScript(LISTEN);
     for (const table of [0, 1]) {
       await page.goto('about:blank');
       await page.goto(String(pathToFileURL(file)));
       await page.locator('#report table').nth(table).locator('a').first().click();
       await page.getByText(`This is a single run, replication ${replication}.`).waitFor();
+      expect(await page.locator('.failed-assertion').textContent()).toMatch(/^Failed: put_latency > 1s/);
       expect(JSON.parse((await page.evaluate('heard[0]')) as string)).toEqual(JSON.parse(stdout).metrics);
     }
     await page.getByRole('button', { name: 'Share' }).click();
