@@ -38,8 +38,11 @@ function yamlProblem(
   document: Document.Parsed,
   placeAt: (offset: number) => ErrorPlace,
 ): ScenarioError {
-  const [offset] = problem.pos;
-  const words = YAML_WORDS[problem.code] ?? [`expected YAML, found something else: ${lowerFirst(problem.message)}`];
+  const openedAt = unclosedAt(problem, document);
+  const offset = openedAt ?? problem.pos[0];
+  const words = (openedAt === undefined ? YAML_WORDS[problem.code] : UNCLOSED) ?? [
+    `expected YAML, found something else: ${lowerFirst(problem.message)}`,
+  ];
   return {
     place: placeAt(offset),
     path: problem.code === 'MULTIPLE_DOCS' ? '' : formatPath(pathAt(document, offset)),
@@ -47,6 +50,24 @@ function yamlProblem(
     hint: words[1] ?? 'compare the lines above and below: indentation, quotes, brackets, a space after each colon',
   };
 }
+
+/** The parser notices a missing quote, bracket or brace only where it has to end the value. @returns where that value begins */
+function unclosedAt({ code, pos }: YAMLError, document: Document.Parsed): number | undefined {
+  if (code !== 'MISSING_CHAR' && code !== 'BAD_INDENT') return undefined;
+  let innermost: number | undefined;
+  visit(document, {
+    Value(_, node) {
+      const hasOpening = isScalar(node) ? node.type === 'QUOTE_DOUBLE' || node.type === 'QUOTE_SINGLE' : node.flow;
+      if (hasOpening && node.range?.[1] === pos[0]) innermost = node.range[0];
+    },
+  });
+  return innermost;
+}
+
+const UNCLOSED = [
+  'expected a closing quote, bracket or brace for this one, found none',
+  'close it, or indent the lines that continue it',
+] as const;
 
 /** Path of the innermost value around an offset, as far as the text could be read. */
 export function pathAt(document: Document.Parsed, offset: number): KeyPath {
