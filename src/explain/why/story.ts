@@ -8,15 +8,11 @@
 
 import { lastIndexUntil, valueAt } from '../../run/recording/lookup.ts';
 import { type Moment, type Recording, ROLES, type Role } from '../../run/recording/recording.ts';
-import { durationText } from '../../words/duration.ts';
-import { capital } from '../../words/list.ts';
-import { counted } from '../../words/number.ts';
 import { wordsOfFault } from '../words/fault-words.ts';
-import { campaignText, momentText } from '../words/moment-text.ts';
+import { momentText } from '../words/moment-text.ts';
 import { firstRefusalUs, stuckWritesOf } from './blocked-writes.ts';
-import { Silences } from './silence.ts';
 
-/** An event of a run in plain words, with its cause. */
+/** An event of a run in plain words. */
 export interface NarratedEvent {
   readonly atUs: number;
   readonly text: string;
@@ -49,13 +45,9 @@ export function storyOf(recording: Recording): readonly NarratedEvent[] {
 
 class Narrator {
   private readonly recording: Recording;
-  private readonly silences: Silences;
-  /** The sorted end times of all requests that ended, computed on first use. */
-  private endsUs: Float64Array | undefined;
 
   constructor(recording: Recording) {
     this.recording = recording;
-    this.silences = new Silences(recording);
   }
 
   beginning(): NarratedEvent {
@@ -81,19 +73,6 @@ class Narrator {
       }
       case 'fault-ended':
         return this.restarts(moment.member, moment.atUs) ? undefined : momentText(moment);
-      case 'campaigned': {
-        const { member, atUs, cause } = moment;
-        if (cause.kind !== 'leader-silent' || cause.leader === undefined) return momentText(moment);
-        const { leader, silentUs } = cause;
-        if (this.silences.stallOf({ leader, atUs, silentUs }) === undefined) return momentText(moment);
-        const waits = `${leader} has waited for its disk for ${durationText(silentUs)}`;
-        return `${waits} and sends nothing, so ${member} ${campaignText(moment.preVote)}.`;
-      }
-      case 'became-leader': {
-        const waiting = this.waitingAt(moment.atUs);
-        if (waiting === 0) return momentText(moment);
-        return `${momentText(moment)} ${capital(counted(waiting, 'request was', 'requests were'))} waiting for it.`;
-      }
       default:
         return momentText(moment);
     }
@@ -127,12 +106,5 @@ class Narrator {
     return this.recording.moments.some(
       (moment) => moment.kind === 'started' && moment.member === member && moment.atUs === atUs,
     );
-  }
-
-  /** How many calls were in flight: those issued by then, minus those that had ended. */
-  private waitingAt(atUs: number): number {
-    const { issuedUs, endedUs } = this.recording.requests.columns;
-    this.endsUs ??= endedUs.filter((endUs) => !Number.isNaN(endUs)).sort();
-    return lastIndexUntil(issuedUs, atUs) - lastIndexUntil(this.endsUs, atUs);
   }
 }

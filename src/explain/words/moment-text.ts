@@ -135,13 +135,8 @@ function markOf(injection: Injection, which: 'mark' | 'endMark'): string {
   return injection.isClusterWide ? mark : `${injection.member} ${mark}`;
 }
 
-/** The predicate for a member that campaigns, as in "m2 asks for votes". */
-export function campaignText(isPreVote: boolean): string {
-  return isPreVote ? 'asks who would vote for it' : 'asks for votes';
-}
-
 function campaignWithCauseText({ member, preVote, cause }: Extract<Moment, { kind: 'campaigned' }>): string {
-  const asks = campaignText(preVote);
+  const asks = preVote ? 'asks who would vote for it' : 'asks for votes';
   switch (cause.kind) {
     case 'leader-silent':
       // No duration is given here: for a former leader, the silence would include its own time as leader.

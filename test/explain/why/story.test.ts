@@ -5,8 +5,8 @@ import { storyOf } from '../../../src/explain/why/story.ts';
 import { recorded } from '../../page/recorded.ts';
 import { SHIPPED } from '../sentence/shipped.ts';
 
-function told(name: string, settings: Readonly<Record<string, string>> = {}): readonly string[] {
-  return storyOf(recorded(SHIPPED.get(name)!, settings).recording).map(({ text }) => text);
+function told(name: string): readonly string[] {
+  return storyOf(recorded(SHIPPED.get(name)!).recording).map(({ text }) => text);
 }
 
 test('the story of an election lists each step from the crash to the new leader', () => {
@@ -18,15 +18,8 @@ test('the story of an election lists each step from the crash to the new leader'
     'm3 would vote for m2.',
     'A majority would vote for m2, so it asks for votes.',
     'm3 has agreed; its vote is on the way.',
-    'm2 leads. Three requests were waiting for it.',
+    'm2 leads.',
   ]);
-});
-
-test('a slow disk is named as the cause of an election', () => {
-  const faults = '[{at: 3s, action: slow-disk, target: leader, extra: 3s, for: 4s}]';
-  expect(told('balancers', { faults, 'workload.dial-first': 'true' })).toContain(
-    'm1 has waited for its disk for 1.3 s and sends nothing, so m2 asks who would vote for it.',
-  );
 });
 
 test.each([
