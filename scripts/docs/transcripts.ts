@@ -151,7 +151,10 @@ export function recordTranscripts(out: string, names = Object.keys(TRANSCRIPTS))
     if (picture !== undefined) cpSync(join(cwd, picture), join(out, `${name}.svg`));
   }
   rmSync(cwd, { recursive: true });
-  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  // If some transcripts were left as they are, the manifest keeps the release that last recorded them all.
+  const isComplete = Object.keys(TRANSCRIPTS).every((name) => names.includes(name));
+  const versionFile = isComplete ? 'package.json' : 'results/transcripts/manifest.json';
+  const { version } = JSON.parse(readFileSync(join(ROOT, versionFile), 'utf8'));
   const commands = Object.fromEntries(Object.entries(TRANSCRIPTS).map(([name, { command }]) => [name, command]));
   writeFileSync(join(out, 'manifest.json'), recordPerLine({ version, commands }));
 }
