@@ -141,7 +141,7 @@ test.each([
   'run hello --openmetrics new/out/run.om --junit new/run.xml',
   'sweep hello --replications 1',
   'reproduce leader-transfer --replications 2',
-  'check --runs 1',
+  'check --runs 1 --seed 1',
 ])('a report can be written to the folder that --out creates: %s', async (line) => {
   const cwd = emptyFolder();
   const { stderr } = await invokeBuilt([...line.split(' '), '--out', 'new/out', '--report', 'new/out/r.html'], { cwd });

@@ -63,7 +63,7 @@ describe('with a fixed delay', () => {
   });
 
   test('the command warns of a short election timeout', { tags: 'long' }, async () => {
-    const command = 'etcdsim check --runs 0 --core-runs 1 --set delay=300ms';
+    const command = 'etcdsim check --runs 0 --core-runs 1 --seed 1 --set delay=300ms';
     expect((await typed(command, emptyFolder())).stderr).not.toContain('warning');
     const { stderr } = await typed(`${command} --set cluster.raft.election-timeout=1s`, emptyFolder());
     expect(stderr).toContain('warning: the election timeout of 1000 ms');
