@@ -103,7 +103,9 @@ test("large lists delay other clients' updates less if they are paginated or ret
   const slowest = 'latency_status_p99';
   expect(all(slowest)).toBeGreaterThan(50);
   expect(pages!.figure(slowest)).toBeLessThan(all(slowest) / 2);
-  expect(keys!.figure(slowest)).toBeLessThan(all(slowest) / 2);
+  // etcd 3.5 reads the values anyway, so keys-only lists help less than pages do.
+  expect(keys!.figure(slowest)).toBeLessThan(all(slowest));
+  expect(keys!.figure(slowest)).toBeGreaterThan(pages!.figure(slowest));
   expect(newKeys!.figure(slowest)).toBeLessThan(6);
   expect(all('leases_expired_sessions')).toBe(0);
 });

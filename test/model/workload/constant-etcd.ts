@@ -85,6 +85,7 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     programs: Array.from({ length: options.apiservers ?? 1 }, (_, i) => newClientProgram(i)) as never,
     newClientProgram,
     ...(options.recording && { recording: options.recording }),
+    initialRevisionOf: () => 1,
     newProgram: () => new Program(cpu),
     openRequests: { sent: () => 0, called: () => 0, addQueue: () => {}, ended: () => {} },
     observe: (metric, _, value) => {

@@ -84,7 +84,7 @@ describe('an update stream', () => {
     expect(new Set(guards).size).toBe(90);
   });
 
-  it('has no conflicts with one caller, and reads each key only once with from-cache', () => {
+  it('has no conflicts with one caller, and reads no key with from-cache', () => {
     const update = { operation: 'update', keys: 5, count: 100 };
     const reads = (streams: Readonly<Record<string, object>>) => {
       const { figures, calls } = runStreams(streams);
@@ -92,7 +92,7 @@ describe('an update stream', () => {
       return calls.filter(({ request }) => request.kind === 'range' && !request.countOnly).length;
     };
     expect(reads({ updates: update })).toBe(100);
-    expect(reads({ updates: { ...update, 'from-cache': true } })).toBe(5);
+    expect(reads({ updates: { ...update, 'from-cache': true } })).toBe(0);
   });
 });
 

@@ -82,6 +82,16 @@ for (const network of ['namespaces', 'loopback']) {
 }
 
 describe('verify on real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () => {
+  it('opens the watches before the load, and fills the cache of an update stream with the real revisions', async () => {
+    const streams = {
+      watches: { operation: 'watch', callers: 5, to: 'm2' },
+      cached: { operation: 'update', 'from-cache': true, keys: 300, count: 3 },
+    };
+    const { read, requests } = await verify({ workload: { kind: 'mixed', streams } }).result();
+    expect(read('trial-1/m2-start.prom')).toContain('\netcd_debugging_mvcc_watcher_total 5\n');
+    expect(requests.map(({ request }: never) => request)).toEqual(['txn', 'txn', 'txn']);
+  });
+
   it('runs admin operations on a prefilled cluster under a mixed workload', async () => {
     const faults = [
       { at: '200ms', action: 'move-leader', target: 'm3' },

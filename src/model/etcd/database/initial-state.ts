@@ -22,6 +22,32 @@ export function initialStateOf(
   existingKeys: readonly KeyGroup[] = [],
 ): StateSnapshot | undefined {
   if (prefill === undefined && existingKeys.length === 0) return undefined;
+  const { store, firstRevision, added } = initialStoreOf(prefill, existingKeys);
+
+  // The file has the sizes of the store's keys and values, in the same order of revisions.
+  const file = prefill === undefined ? new DatabaseFile() : prefilledFile(prefill);
+  let revision = firstRevision + (prefill?.keys ?? 0);
+  for (const group of added) revision = writeInto(file, group, revision);
+  const state = { store: store.snapshot(), leases: [], alarms: [], file };
+  store.close();
+  return state;
+}
+
+/** @returns a function that finds the mod revision of a key in the initial state, or undefined if there is no such key */
+export function initialRevisions(
+  prefill: Prefill | undefined,
+  existingKeys: readonly KeyGroup[],
+): (key: string) => number | undefined {
+  let store: MvccStore | undefined;
+  return (key) => {
+    store ??= initialStoreOf(prefill, existingKeys).store;
+    const found = store.range({ kind: 'range', key });
+    return found.kind === 'range' ? found.kvs[0]?.modRevision : undefined;
+  };
+}
+
+/** A store with all initial keys. `added` lists the groups that follow the prefill, in the order of their revisions. */
+function initialStoreOf(prefill: Prefill | undefined, existingKeys: readonly KeyGroup[]) {
   // Decide which groups can be part of the population.
   const prefilled = groupsOf(prefill);
   const inPopulation = [...prefilled];
@@ -32,23 +58,13 @@ export function initialStateOf(
     (fits ? inPopulation : oneByOne).push(group);
   }
 
-  // The store has the keys and values.
   const firstRevision = FIRST_WRITE + (prefill?.history ?? 0);
   const store = MvccStore.populated({ groups: inPopulation, firstRevision });
   for (const group of oneByOne) {
     const value = { text: PREFILLED, sizeBytes: group.valueBytes };
     for (let i = group.first ?? 0; i < group.keys; i++) store.apply({ kind: 'put', key: keyAt(group, i), value });
   }
-
-  // The file has their sizes, in the same order of revisions.
-  const file = prefill === undefined ? new DatabaseFile() : prefilledFile(prefill);
-  let revision = firstRevision + (prefill?.keys ?? 0);
-  for (const group of [...inPopulation.slice(prefilled.length), ...oneByOne]) {
-    revision = writeInto(file, group, revision);
-  }
-  const state = { store: store.snapshot(), leases: [], alarms: [], file };
-  store.close();
-  return state;
+  return { store, firstRevision, added: [...inPopulation.slice(prefilled.length), ...oneByOne] };
 }
 
 /** The keys of a group from the number `first` on; default: all. */

@@ -73,6 +73,9 @@ const create = operation({
  * Otherwise its response has the new value, and the next attempt starts from that.
  *
  * Source: Kubernetes, apiserver/pkg/storage/etcd3/store.go (GuaranteedUpdate).
+ *
+ * Model: the cache of `from-cache` has all keys from the start, and learns of any stream's write as soon as etcd acknowledges it. A
+ * real API server learns of other servers' writes from its watch, a little later, and so has more conflicts.
  */
 const update = operation({
   name: 'update',
@@ -87,9 +90,8 @@ const update = operation({
   },
   keyUse: 'expects',
   begin(env, options) {
-    const { simulator, name, record, call } = env;
+    const { simulator, name, record, call, writtenRevisions, initialRevisionOf } = env;
     const nextKey = newKeyChooser(env, options);
-    const cache = new Map<string, number>();
     let written = 0;
     record.count('conflicts', 0);
     const read = function* (client: EtcdClient, key: string): Process<number | undefined> {
@@ -99,7 +101,7 @@ const update = operation({
     return function* (client) {
       const { key, valueBytes } = nextKey();
       const number = ++written;
-      let revision = options.fromCache ? cache.get(key) : undefined;
+      let revision = options.fromCache ? (writtenRevisions.get(key) ?? initialRevisionOf(key)) : undefined;
       revision ??= yield* read(client, key);
       while (revision !== undefined) {
         const value = timestampedValue(`${name}-${number}`, valueBytes, simulator.nowUs);
@@ -110,9 +112,8 @@ const update = operation({
           failure: [{ kind: 'range', key }],
         });
         if (outcome.kind !== 'txn') return false;
-        revision = outcome.succeeded ? outcome.header.revision : revisionIn(outcome.responses[0] as RangeResponse);
-        if (options.fromCache) cache.set(key, revision);
         if (outcome.succeeded) return true;
+        revision = revisionIn(outcome.responses[0] as RangeResponse);
         record.count('conflicts');
       }
       return false;

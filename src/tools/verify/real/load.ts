@@ -178,6 +178,16 @@ export class RealLoad implements RealWorkload {
     };
   }
 
+  /** The mod revision of each key that `fillDatabase` has written. They differ from the simulation's, since it writes in batches. */
+  private initialRevisions(): ReadonlyMap<string, number> {
+    const revisions = new Map<string, number>();
+    for (const { request, outcome } of this.history) {
+      if (request.kind !== 'txn' || outcome?.kind !== 'txn') continue;
+      for (const { key } of request.success) revisions.set(key, outcome.header.revision);
+    }
+    return revisions;
+  }
+
   /** The environment that the workload's code sees, with real clients in place of simulated ones. */
   private env(): WorkloadEnv {
     const { scenario, simulator } = this;
@@ -208,7 +218,9 @@ export class RealLoad implements RealWorkload {
       return program;
     });
     const ignore = (): void => {};
+    const initialRevisions = this.initialRevisions();
     const reports: Partial<WorkloadEnv> = {
+      initialRevisionOf: (key) => initialRevisions.get(key),
       prefilled: groupsOf(scenario.cluster.prefill),
       observe: ignore,
       note: ignore,
