@@ -33,6 +33,7 @@ import { standardDocument, withFullAxes, withFullPaths } from './find-path.ts';
 import { type Problem, toError } from './issues.ts';
 import { valueAt } from './path.ts';
 import { resolve } from './resolve.ts';
+import { withoutSecretsInData } from './secrets.ts';
 import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.ts';
 import { shortNameWarnings, type TypedFlags, usesInAxes, usesInFlags, withOtherMeanings } from './short-names.ts';
 import { withStandardSpelling } from './spelling.ts';
@@ -62,7 +63,7 @@ export type Parsed =
   | {
       readonly ok: true;
       readonly scenario: ResolvedScenario;
-      /** The file's content after `--set`, as plain data. */
+      /** The file's content after `--set`, as plain data without the secrets of its URLs. Results record it. */
       readonly document: unknown;
       /** Warnings: valid settings that are probably unintended. */
       readonly warnings: readonly ScenarioError[];
@@ -130,7 +131,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
     ...sweepWarnings,
     ...scenarioWarnings,
   ]);
-  return { ok: true, scenario, document: validData, warnings };
+  return { ok: true, scenario, document: withoutSecretsInData(validData), warnings };
 }
 
 /**

@@ -9,7 +9,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { count, fitting, isObject, list, object, type Shaped, text } from '../../engine/shape.ts';
 import { choiceOptionAt } from '../../scenario/choice-options.ts';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { withoutScenarioSecrets } from '../../scenario/secrets.ts';
 import { UsageError } from '../failure.ts';
 import { isNewerFormat, settingsFingerprint } from '../output/manifest.ts';
 import { version } from '../package-info.ts';
@@ -86,7 +86,7 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
     : entries.map((entry) => scenarioOf(entry, { path, takesAxes, assertions }));
   const options = isExact ? command.options : isRepeated || takesAxes ? derivedOptions(entries, path, use) : [];
   const sources = scenarios.map(({ name, text: stored }, i): ScenarioSource => {
-    const text = relocated(withoutCommentSecrets(stored));
+    const text = relocated(withoutScenarioSecrets(stored));
     return {
       argument: path,
       path: join(dirname(path), basename(name)),

@@ -3,9 +3,9 @@
  * followed by base64url(deflate(JSON)) of [version, atS, text, pinned?, question?, hidesAnswer?, sweep?].
  */
 import { withWritten } from '../../explain/sentence/splice.ts';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
 import { namedFiles, parseScenario } from '../../scenario/parse.ts';
 import { type KeyPath, valueAt } from '../../scenario/path.ts';
+import { withoutScenarioSecrets } from '../../scenario/secrets.ts';
 import { readForm, type SweepForm } from '../sweep/form.ts';
 
 /** What a link opens: a run and a moment of it, or a sweep of its scenario. */
@@ -49,7 +49,7 @@ const PAIRED = '# etcdsim: paired\n';
 
 /** What others may see of a run. */
 export function withoutSecrets(run: SharedRun): SharedRun {
-  return { ...run, text: withoutCommentSecrets(run.text), pinned: run.pinned && withoutCommentSecrets(run.pinned) };
+  return { ...run, text: withoutScenarioSecrets(run.text), pinned: run.pinned && withoutScenarioSecrets(run.pinned) };
 }
 
 /** Packs a run into characters that a URL may contain. */

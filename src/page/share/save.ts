@@ -10,7 +10,7 @@ import { runSection } from '../../explain/report/run-section.ts';
 import type { ReportSection, SectionCell } from '../../explain/report/section.ts';
 import { sweepReport } from '../../explain/sweep/sweep-report.ts';
 import { verdictOf } from '../../explain/verdict/verdict.ts';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { withoutScenarioSecrets } from '../../scenario/secrets.ts';
 import { sentences } from '../../words/list.ts';
 import { content, type SavedContent } from '../report/content.ts';
 import { openedFailures } from '../report/opened.ts';
@@ -52,7 +52,7 @@ export async function saveReport(run: PlayedRun): Promise<void> {
   const own: SavedContent = {
     shared: shared && withoutSecrets(shared),
     version: __BUILD__,
-    scenarios: [withoutCommentSecrets(shared?.text ?? run.text)],
+    scenarios: [withoutScenarioSecrets(shared?.text ?? run.text)],
     runs: [
       {
         scenario: 0,

@@ -12,7 +12,7 @@ import { commandShape } from '../../cli/repeating/recorded-command.ts';
 import { count, fitting, isObject, list, object, text } from '../../engine/shape.ts';
 import { fromFirstFormat, withStoredVerdict } from '../../migrations/journal.ts';
 import { areStartConditions } from '../../run/start-conditions.ts';
-import { withoutCommentSecrets } from '../../scenario/comment-secrets.ts';
+import { withoutScenarioSecrets, withoutSecretsInData } from '../../scenario/secrets.ts';
 import { type SweepIdentity, sweepId } from './identity.ts';
 import type { ScenarioCopy } from './scenario-copy.ts';
 
@@ -71,7 +71,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
     throw new UsageError(`${path} holds lines of more than one sweep`, 'choose another --out and start again');
   }
   return {
-    identity: identity as unknown as SweepIdentity,
+    identity: { ...identity, scenario: withoutSecretsInData(identity['scenario']) } as unknown as SweepIdentity,
     source: withoutSecrets(source as ScenarioCopy),
     completed: entries
       .filter(({ index }) => index !== undefined)
@@ -82,11 +82,11 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
   };
 }
 
-/** Up to 2.1.0, a journal had the comments of its scenario as they were written. */
+/** Up to 2.2.0, a journal could have secrets in the text of its scenario. */
 function withoutSecrets({ command, ...copy }: ScenarioCopy): ScenarioCopy {
   const cleaned = <Of extends { readonly text: string }>(of: Of): Of => ({
     ...of,
-    text: withoutCommentSecrets(of.text),
+    text: withoutScenarioSecrets(of.text),
   });
   return { ...cleaned(copy), command: command && { ...command, scenarios: command.scenarios.map(cleaned) } };
 }
