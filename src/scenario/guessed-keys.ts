@@ -114,6 +114,7 @@ const TRANSLATIONS: readonly (readonly [key: RegExp, translate: Translate])[] = 
   [/^consistency$|^(?:serializ|lineariz)able$/, consistency],
   [/^(?:key)?distribution$|^zipf|^hotkeys$/, distribution],
   [/^(?:metrics|outputs?|report|format)$/, outputChoice],
+  [/^watch(?:ers?|es)?$/, kubernetesWatchers],
 ];
 
 /** A value as a number in the type's base unit; undefined if it is not of that type. */
@@ -193,6 +194,15 @@ function outputChoice({ path }: UnknownKey): Translation | undefined {
   if (path.length > 1) return undefined;
   return {
     hint: 'remove it, and choose the output on the command line, with --metrics, --format, --out or --report',
+    examples: [],
+  };
+}
+
+function kubernetesWatchers({ path, data }: UnknownKey): Translation | undefined {
+  const kind = valueAt(data, ['workload', 'kind']);
+  if (!isAboutWorkload(path) || (kind !== 'kubernetes' && kind !== 'kube-apiserver-init')) return undefined;
+  return {
+    hint: 'remove it: an API server keeps one etcd watch per resource, and serves its own watchers from its cache, so they add no load to etcd. For clients that watch etcd directly, use the workload mixed',
     examples: [],
   };
 }

@@ -263,3 +263,12 @@ test.for(SEEDS)('a suggested line that is pasted in has no unknown key (seed %i)
   await fc.assert(property, { seed, numRuns: 300 });
   expect(sometimes.missing()).toEqual([]);
 });
+
+test.each(['watchers', 'watches'])(
+  'the error for %s in a Kubernetes scenario says why there is no such setting',
+  (key) => {
+    expect(errorsOf({ name: 'a', workload: { kind: 'kubernetes', [key]: 500 }, stop: { after: '1s' } })).toMatchObject([
+      { hint: expect.stringContaining('one etcd watch per resource'), examples: [] },
+    ]);
+  },
+);
