@@ -44,7 +44,23 @@ export const commandLine: InputFormat = {
 };
 
 /** `kubectl describe pod` has one argument per line, and so have command lines that were copied from a web page. */
-const startsInText = (text: string) => startsIn(text.replaceAll('\0', ' ').replace(/\\?\n\s*(?=--?[a-z])/g, ' '));
+const startsInText = (text: string) =>
+  startsIn(
+    withEnvExported(text)
+      .replaceAll('\0', ' ')
+      .replace(/\\?\n\s*(?=--?[a-z])/g, ' '),
+  );
+
+/** An `ENV` instruction of a Dockerfile, with its continuation lines. */
+const ENV = /^[ \t]*ENV[ \t]+((?:\\\r?\n|.)*)/gm;
+
+/** Turns a Dockerfile's `ENV A=1 B=2` and `ENV A 1` into exports at the top, since they hold for its command wherever they stand. */
+function withEnvExported(text: string): string {
+  const exports = [...text.matchAll(ENV)].map(
+    ([, pairs]) => `export ${pairs!.replace(/^(\w+)\s+"?(.*?)"?\s*$/s, '$1="$2"')}\n`,
+  );
+  return exports.join('') + text.replace(ENV, '');
+}
 
 /** The `Limits:` in one container's section of the output of `kubectl describe`. */
 function describedLimits(section: string): readonly Limit[] {

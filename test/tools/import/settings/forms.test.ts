@@ -313,3 +313,14 @@ describe('the names of nodes', () => {
     expect(new Set(paths.map(nodePathAmong(paths))).size).toBe(1);
   });
 });
+
+test.each([
+  'ENV ETCD_HEARTBEAT_INTERVAL=500\nENV ETCD_ELECTION_TIMEOUT=5000\nCMD /usr/local/bin/etcd --name a',
+  'CMD etcd --name a\nENV ETCD_HEARTBEAT_INTERVAL="500" \\\n  ETCD_ELECTION_TIMEOUT=5000',
+  'ENV ETCD_HEARTBEAT_INTERVAL 500\r\nENV ETCD_ELECTION_TIMEOUT "5000"\r\nENTRYPOINT etcd --name a',
+])('the command of a Dockerfile gets its ENV variables: %j', (instructions) => {
+  expect(raftIn(`FROM quay.io/coreos/etcd:v3.6.4\n${instructions}\n`)).toMatchObject({
+    'heartbeat-interval': '500ms',
+    'election-timeout': '5000ms',
+  });
+});
