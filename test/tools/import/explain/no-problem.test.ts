@@ -173,3 +173,10 @@ it.for(['2026-03-09 08:10:00.1 I | embed:', 'Mar 09 08:10:00 a etcd:'])(
     expect(answer({ log })).toContain('Likely cause: TLS connections failed');
   },
 );
+
+it("etcdctl's warning about an unknown variable is no failed request", () => {
+  const health = 'http://192.0.2.1:2379 is healthy: successfully committed proposal: took = 3.1ms\n';
+  const warning =
+    '2026-03-02 10:00:00.000000 W | pkg/flags: unrecognized environment variable ETCDCTL_ENDPOINT=http://192.0.2.1:2379\n';
+  expect(answer({ health: warning + health })).not.toMatch(/failed|unrecognized/);
+});
