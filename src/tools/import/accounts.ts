@@ -12,6 +12,7 @@ import { counted, countText } from '../../words/number.ts';
 import { uptimeSec } from './elapsed.ts';
 import { diskOf, diskTestOf } from './facts/disk.ts';
 import { limitsOf, limitText } from './facts/limits.ts';
+import { TLS_FLAGS } from './facts/tls.ts';
 import type { Cast } from './log/cast.ts';
 import { ownIdOf } from './member-ids.ts';
 import { type MeasuredMember, memberWith } from './members.ts';
@@ -234,8 +235,8 @@ function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[])
   return index === 0 ? { told: [`metrics of ${name}`], unused: [] } : unused('between its first and its last scrape');
 }
 
-/** Flags that only identify the member, its peers or its configuration file. They are not reported as "not simulated". */
-const IDENTITY_FLAGS = new Set(['name', 'initial-cluster', 'initial-cluster-token', 'config-file']);
+/** Flags that identify the member, its peers or its configuration file, or that show TLS. They are not reported as "not simulated". */
+const IDENTITY_FLAGS = new Set(['name', 'initial-cluster-token', 'config-file', ...TLS_FLAGS]);
 
 interface FlagFacts {
   readonly members: readonly MeasuredMember[];

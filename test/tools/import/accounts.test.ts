@@ -40,7 +40,7 @@ test('import reports how each flag was used, or why it was ignored', () => {
     'etcd.yaml': pod(
       'etcd',
       '--name=a',
-      '--cert-file=/a.crt',
+      '--trusted-ca-file=/a.crt',
       '--snapshot-count=5000',
       '--election-timeout=$(TIMEOUT)',
     ),
@@ -53,7 +53,7 @@ test('import reports how each flag was used, or why it was ignored', () => {
       told: ['snapshot-count 5000', 'heartbeat-interval 100ms by default'],
       unused: [
         'election-timeout, whose value $(TIMEOUT) is defined elsewhere',
-        'flags that are not simulated: cert-file',
+        'flags that are not simulated: trusted-ca-file',
       ],
     },
     'etcd.env': { told: [], unused: ['snapshot-count 777, since etcd.yaml has 5000'] },

@@ -23,7 +23,7 @@ describe("import's settings report", () => {
     const { knowledge, said, text } = imported(LIST);
     const assumed = knowledge.filter(({ basis }) => basis === 'assumed').map(({ setting }) => setting);
     expect(assumed.join(', ')).toBe(
-      'release, patch, topology, RTT, RTT to clients, mean fsync, heartbeat-interval, election-timeout, pre-vote, quota, database, load',
+      'release, patch, topology, RTT, RTT to clients, mean fsync, heartbeat-interval, election-timeout, pre-vote, quota, TLS, peers, database, load',
     );
     for (const where of [said, text])
       expect(where).toMatch(/members +m1, m2, m3 +read +list\.json\n.*release +3\.6 +assumed/);
@@ -124,7 +124,7 @@ describe('importing an endpoint status', () => {
   it('detects TLS from https endpoints', () => {
     const table = status('ERRORS', '3.5.9 | 3 MB | ', '3.5.9 | 3 MB | ');
     expect(imported({ s: table.replaceAll('http:', 'https:') }).known('TLS').value).toBe('1.3');
-    expect(imported({ s: table }).known('TLS')).toBeUndefined();
+    expect(imported({ s: table }).known('TLS').value).toBe('off');
   });
 
   it('reads the quota on 3.6, and otherwise assumes a quota that fits the database', () => {

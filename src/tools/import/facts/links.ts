@@ -10,10 +10,10 @@ import { durationText } from '../../../words/duration.ts';
 import { type Annotated, assumed, derived, read } from '../annotated.ts';
 import type { MeasuredMember } from '../members.ts';
 import { inputsOfKind, LOCAL_US, type ParsedInput } from '../parsed-input.ts';
-import { initialMembers } from '../settings/initial-cluster.ts';
 import { sharedMachineEvidence } from './machine.ts';
 import { PROBE } from './probes.ts';
 import { PROBE_OVERHEAD_US, type ProbedTrips, probedRoundTrips, probedUs } from './round-trips.ts';
+import { shownTls, type Tls, tlsOf } from './tls.ts';
 
 /** On one machine, this much of a probe may be a wait for a core. */
 const ONE_MACHINE_US = 3000;
@@ -23,7 +23,7 @@ const RELATIVE_ERROR = 0.25;
 /** The network between the members, for the sections `network` and `cluster`. */
 export interface Links {
   readonly links: Annotated | undefined;
-  readonly tls: Annotated | undefined;
+  readonly tls: Tls;
   /** RTTs in µs, by keys such as `m1 to m2`: 0 within one site, and undefined if unknown. */
   readonly trips: ReadonlyMap<string, Annotated | undefined>;
 }
@@ -44,15 +44,8 @@ export function measuredRange(us: number): Pick<StatedTrip, 'lowUs' | 'highUs'> 
 const pairsOf = (members: readonly MeasuredMember[]) =>
   members.flatMap((a, i) => members.slice(i + 1).map((b) => ({ a, b })));
 
-function isEncrypted(parsedInputs: readonly ParsedInput[]): boolean | undefined {
-  const listed = [
-    ...inputsOfKind(parsedInputs, 'listed-member'),
-    ...inputsOfKind(parsedInputs, 'member-log'),
-    ...initialMembers(parsedInputs),
-  ];
-  const peerUrls = listed.flatMap((member) => member.peerUrls);
-  return peerUrls.length === 0 ? undefined : peerUrls.some((url) => url.startsWith('https:'));
-}
+const isEncrypted = (parsedInputs: readonly ParsedInput[]): boolean | undefined =>
+  shownTls(parsedInputs, 'peers')?.isOn;
 
 /**
  * All RTTs that are known for each pair, the most reliable first: from tables and pings, then from the members' probes.
@@ -82,8 +75,7 @@ export function statedTrips(
 }
 
 export function linksOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Links {
-  const hasTls = isEncrypted(parsedInputs);
-  const probed = probedRoundTrips(members, hasTls);
+  const probed = probedRoundTrips(members, isEncrypted(parsedInputs));
   const nameOf = ({ a, b }: Pick<Pair, 'a' | 'b'>): string => `${a.name} to ${b.name}`;
   const bestByPair = new Map(
     [...Map.groupBy(statedTrips(members, parsedInputs, probed), nameOf)].map(([name, all]) => [name, all[0]!]),
@@ -99,9 +91,11 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
   });
   return {
     links: links.length === 0 ? undefined : derived(links, `half of each round trip: ${sources.join(', ')}`),
-    tls: hasTls
-      ? derived(probed.connections.tls, "the members' addresses begin with https")
-      : (tlsOf(probed, pairs) ?? tlsOfClients(members, parsedInputs)),
+    tls: tlsOf(parsedInputs, {
+      version: probedRoundTrips(members, true).connections.tls,
+      ofPeers: probedTls(probed, pairs),
+      looksPlain: probed.us.size > 0 && probed.connections.tls === 'off',
+    }),
     trips: new Map(
       pairsOf(members)
         .map(nameOf)
@@ -128,23 +122,13 @@ interface Pair {
   readonly otherwiseUs: number;
 }
 
-/** Infers peer TLS from an https client endpoint in `etcdctl endpoint status`, unless peer URLs or probes contradict it. */
-function tlsOfClients(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Annotated | undefined {
-  const status = inputsOfKind(parsedInputs, 'member-status').find(({ endpoint }) => endpoint.startsWith('https:'));
-  if (status === undefined || isEncrypted(parsedInputs) === false) return undefined;
-  const probed = probedRoundTrips(members);
-  if (probed.us.size > 0 && probed.connections.tls === 'off') return undefined;
-  const { tls } = probedRoundTrips(members, true).connections;
-  return derived(tls, `the endpoints in ${status.source} begin with https`);
-}
-
 /** Below this RTT, TLS cannot be told from CPU contention, and makes no difference. */
 const FAR_US = 5000;
 /** If the assumption about TLS changes no RTT by this much, the user is not warned of it. */
 const NOTABLE_US = 1000;
 
 /** Whether the members talk over TLS. If the metrics are ambiguous, the inferred RTT depends on it. */
-function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): Annotated | undefined {
+function probedTls({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): Annotated | undefined {
   if (pairs.every(({ us }) => us < FAR_US)) return undefined;
   const difference = ({ us, otherwiseUs }: Pair) => Math.abs(us - otherwiseUs);
   const [mostAffected] = [...pairs].sort((a, b) => difference(b) - difference(a));
