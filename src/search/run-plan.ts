@@ -10,7 +10,7 @@ import type { CheckLevel } from '../checking/index.ts';
 import type { Stream } from '../engine/index.ts';
 import { type CoreSearch, drawCluster } from './core/random-cluster.ts';
 import { runRandomWalk } from './core/run.ts';
-import type { CoreStep } from './core/schedule.ts';
+import { type CoreStep, withHealing } from './core/schedule.ts';
 import { varyWalk, type WalkPlan } from './core/walk-plan.ts';
 import type { AnySchedule } from './levels.ts';
 import { drawSchedule } from './members/random-schedule.ts';
@@ -45,6 +45,10 @@ export function runPlan(plan: RunPlan, options: CheckRunOptions): CheckedRun {
 export async function scheduleOf(plan: RunPlan, setup: RunSetup): Promise<AnySchedule> {
   if (!isWalk(plan)) return plan;
   const steps: CoreStep[] = [];
-  await runOnce(setup, (options) => runPlan(plan, { ...options, onStep: (step) => steps.push(step) }));
-  return { ...plan.schedule, steps };
+  let { schedule } = plan;
+  const onLeftDown = (ids: readonly number[]): void => {
+    schedule = withHealing(schedule, ids);
+  };
+  await runOnce(setup, (options) => runPlan(plan, { ...options, onLeftDown, onStep: (step) => steps.push(step) }));
+  return { ...schedule, steps };
 }

@@ -64,6 +64,8 @@ export interface CheckRunOptions {
   readonly startRaft?: StartRaftNode | undefined;
   /** In a run of Raft alone (the core): called for each step before the final check of liveness. */
   readonly onStep?: (step: CoreStep) => void;
+  /** In a random walk of the core: called if the walk itself chooses the members that stay down during that check. */
+  readonly onLeftDown?: (ids: readonly number[]) => void;
   /** Like `onStep`, but called for each step of the final check of liveness. */
   readonly onHealingStep?: (step: CoreStep) => void;
   /** In a run of a stored schedule of the core: called for each step whose message was not sent, with the one delivered instead. */
