@@ -34,7 +34,7 @@ import { type Problem, toError } from './issues.ts';
 import { valueAt } from './path.ts';
 import { resolve } from './resolve.ts';
 import { withoutSecretsInData } from './secrets.ts';
-import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.ts';
+import { applySettings, type DataWithSettings, memberProblems, placeOf, type Setting } from './settings.ts';
 import { shortNameWarnings, type TypedFlags, usesInAxes, usesInFlags, withOtherMeanings } from './short-names.ts';
 import { withStandardSpelling } from './spelling.ts';
 import { casesAt, pathsSetBy } from './sweep/cases.ts';
@@ -49,11 +49,6 @@ export interface ParseOptions extends SweepOptions {
   readonly set?: readonly Setting[] | undefined;
   /** The flags before their short names were expanded, if the caller has done that; default: `set` and `vary`. */
   readonly typed?: TypedFlags | undefined;
-  /**
-   * Whether only the cells of the sweep will run. The scenario without its axes may then be invalid, in which case the first cell
-   * stands for it. Default: whether `vary` has an axis.
-   */
-  readonly runsOnlyCells?: boolean | undefined;
   /** The heap limit, for the warning about runs that will not fit; default: Node's usual one. */
   readonly heapBytes?: number | undefined;
 }
@@ -94,14 +89,21 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 
   // 3. Check the values.
   const own = checkData(data, options);
+  const ofMembers = memberProblems(flags.memberChanges, data, options.plansNewRuns === true);
+  const refused = ofMembers.filter(({ isWarning }) => !isWarning);
   const problems = own.problems.slice(0, MAX_PROBLEMS);
   const withPlace = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
+  // Other errors would only follow from a refused number of members.
+  if (refused.length > 0) return { ok: false, errors: [...flags.errors, ...refused.map(withPlace)] };
   const ownErrors = problems.filter(({ isWarning }) => !isWarning);
 
   // 4. Read the sweep and check its cells. This also happens after errors, so that the user sees all errors at once.
   let sweepReading: SweepReading = { axes: [], errors: [] };
   if (options.sweep !== 'ignored') {
-    sweepReading = readSweep({ document, data, settings, problems, seed: own.seed ?? '1', set }, { ...options, vary });
+    sweepReading = readSweep(
+      { document, data, settings, problems, seed: own.seed ?? '1', set },
+      { ...options, vary, runsOnlyCells },
+    );
   }
   const { errors: sweepErrors, warnings: sweepWarnings = [], fixedByAxes = [], firstCell, ...sweep } = sweepReading;
 
@@ -124,7 +126,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const isFixed = (problem: Problem) =>
     isCheckedInCells(problem) && (validData !== data || fixedByAxes.includes(problem));
   const ownWarnings = checkWarnings.slice(0, MAX_PROBLEMS).filter((problem) => !isFixed(problem));
-  const scenarioWarnings = [...ownWarnings, ...checkMemory(scenario, options.heapBytes)].map(withPlace);
+  const scenarioWarnings = [...ofMembers, ...ownWarnings, ...checkMemory(scenario, options.heapBytes)].map(withPlace);
   const warnings = inFileOrder([
     ...shortNameWarnings(nameUses, nameContext),
     ...flags.warnings,
@@ -142,7 +144,8 @@ function applyFlags(
   original: unknown,
   { set = [], vary = [], choices = SHIPPED_CHOICES }: ParseOptions,
 ): DataWithSettings {
-  const { data: written, settings, errors, warnings } = applySettings(original, set);
+  const applied = applySettings(original, set);
+  const { data: written, settings, errors, warnings } = applied;
   const data = set.length === 0 ? written : withFullAxes(withStandardSpelling(written, choices), choices).data;
 
   for (const { path, flag } of settings) {
@@ -161,7 +164,7 @@ function applyFlags(
   }
 
   const paths = settings.map(({ path }) => path);
-  return { data: withoutForeignOptions(data, paths, choices), settings, errors, warnings };
+  return { ...applied, data: withoutForeignOptions(data, paths, choices) };
 }
 
 /** A cell that stands for its scenario must not pass its own assertions on to the other cells. */

@@ -14,6 +14,7 @@ import type { Choices } from './choices.ts';
 import type { SweepAxis } from './config.ts';
 import { readYamlValue, type ScenarioDocument } from './document.ts';
 import { type ErrorPlace, printable, type ScenarioError } from './error.ts';
+import { overrideOf } from './every-member.ts';
 import { fullPathIn, pathsOf, plugInPaths, standardDocument, withFullPaths } from './find-path.ts';
 import { optionAt } from './option-at.ts';
 import { formatPath, isMap, type KeyPath, parsePath, valueAt, withoutValueAt } from './path.ts';
@@ -102,7 +103,8 @@ export function shortNameWarnings(
     if (name === path || seen.has(name)) continue;
     seen.add(name);
     const isAxis = place.kind === 'flag' && valueAt(before, ['sweep', 'axes', path]) !== undefined;
-    if (isAxis || valueAt(before, parsePath(path) ?? []) !== undefined) continue;
+    const keys = parsePath(path) ?? [];
+    if (isAxis || valueAt(before, keys) !== undefined || overrideOf(before, keys) !== undefined) continue;
 
     // A user who also names the other setting knows that both exist, and needs no warning.
     const isOther = (other: string): boolean =>

@@ -1,5 +1,6 @@
 /*
  * Before 2.2, naming the scenario's own balancer, variant or disk dropped its options, and an axis over variants dropped those of `--set`.
+ * Before 2.3, a number of members dropped their own settings, and a setting that every member overrode had no effect.
  * Stored results of those releases may therefore have other settings than the same command has today. This file finds out, and says so.
  */
 
@@ -7,7 +8,8 @@ import { choiceOptionAt } from '../../scenario/choice-options.ts';
 import { readDocument } from '../../scenario/document.ts';
 import { standardDocument } from '../../scenario/find-path.ts';
 import { parseScenario, type Setting, type SweepAxis, settingsOfCell } from '../../scenario/index.ts';
-import { withCasesExpanded } from '../../scenario/settings.ts';
+import { withOwnSettings } from '../../scenario/member-count.ts';
+import { applySettings, withCasesExpanded } from '../../scenario/settings.ts';
 import { printStderr } from '../output/output.ts';
 import { version } from '../package-info.ts';
 import type { ValidScenario } from '../scenario-file.ts';
@@ -26,7 +28,7 @@ interface StoredResults {
 export function warnOfDroppedOptions(stored: StoredResults, { set, choices }: ValidScenario): void {
   const { text, axes } = stored;
   const reading = readDocument(text, 'scenario.yaml');
-  if (stored.version === version() || !/^(?:[01]\.|2\.[01]\.)/.test(stored.version) || !reading.ok) return;
+  if (stored.version === version() || !/^(?:[01]\.|2\.[012]\.)/.test(stored.version) || !reading.ok) return;
   const { data } = standardDocument(reading.document, choices);
   const settingsWith = (settings: readonly Setting[]): string | undefined => {
     const parsed = parseScenario(text, 'scenario.yaml', { set: settings, choices, sweep: 'ignored' });
@@ -43,7 +45,7 @@ export function warnOfDroppedOptions(stored: StoredResults, { set, choices }: Va
       ),
     ]);
     const cleared = former.flatMap((each) =>
-      /^(?:client|cluster)\b/.test(each.path) ? [{ ...each, value: 'null' }, each] : each,
+      /^(?:client|cluster)\b(?!\.members$)/.test(each.path) ? [{ ...each, value: 'null' }, each] : each,
     );
     return settingsWith(cleared) !== settingsWith([...set, ...ofCell]);
   };
@@ -54,6 +56,18 @@ export function warnOfDroppedOptions(stored: StoredResults, { set, choices }: Va
     values.filter((value) => cases || !/^[\d.]/.test(value)).map((value) => ({ [path]: value })),
   );
   const changes = [{}, ...named.slice(0, MAX_CHECKED_CELLS)];
+  const meetsOwnSettings = (change: object): boolean =>
+    applySettings(data, [...set, ...settingsOfCell({ ...first, ...change }, axes)]).memberChanges.some(
+      (each) => !('count' in each) || withOwnSettings(each.before).length > 0,
+    );
+  if (changes.some(meetsOwnSettings)) {
+    printStderr(
+      `warning: in etcdsim ${stored.version}, a number of members dropped their own settings, and a value that every member overrode had no effect\n` +
+        'hint: the stored results may describe another cluster; run the command again',
+    );
+  }
+
+  if (stored.version.startsWith('2.2.')) return;
   const found = changes.find((change) => differs({ ...first, ...change }));
   if (found === undefined) return;
   const where = Object.entries(found).map(([path, value]) => ` with ${path}=${value}`);

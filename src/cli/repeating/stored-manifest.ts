@@ -93,6 +93,7 @@ export function openManifest(manifest: ScenarioSource, use: Use): OpenedManifest
       shownAs: name,
       text,
       locatePlugIn: (file) => locatePlugIn(file, isExact ? i : undefined),
+      isRepeated: isRepeated && !use.givenOptions.some((typed) => ['set', 'vary'].includes(optionName(typed))),
       onLoaded(valid) {
         const axes = use.repeatedBy === 'run' ? [] : valid.scenario.sweep.axes;
         warnOfDroppedOptions({ version: first.version, text, axes }, valid);

@@ -97,7 +97,9 @@ export interface SweepOutput {
 export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const { text, fileName, set = [], axes: vary, where, plugIns = [] } = options;
   const choices = choicesWith(await describePlugIns(plugIns));
-  const parsed = options.parsed ?? parseScenario(text, fileName, { set, vary, where, choices, runsOnlyCells: true });
+  const parsed =
+    options.parsed ??
+    parseScenario(text, fileName, { set, vary, where, choices, runsOnlyCells: true, plansNewRuns: true });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { sweep } = parsed.scenario;
   options.onParsed?.(parsed);

@@ -13,7 +13,7 @@ import type { ScenarioError } from '../error.ts';
 import { lineToPaste } from '../examples.ts';
 import { type Problem, toError } from '../issues.ts';
 import { formatPath, parsePath, startsWith } from '../path.ts';
-import { applySetting } from '../settings.ts';
+import { applySetting, type MemberChange, memberProblems } from '../settings.ts';
 import { pathsSetBy } from './cases.ts';
 import { valueToSet } from './cell-settings.ts';
 import type { AxisCell } from './cells.ts';
@@ -51,12 +51,17 @@ export interface CellProblems {
   readonly firstCell: unknown;
 }
 
+interface CellChecks extends Checks {
+  /** As in `memberProblems`. */
+  readonly refusesLoss: boolean;
+}
+
 /** Checks cells as scenarios. @param baseProblems the scenario's own problems */
 export function cellProblems(
   cells: readonly AxisCell[],
   data: unknown,
   baseProblems: readonly Problem[],
-  checks: Checks,
+  checks: CellChecks,
 ): CellProblems {
   const errors: ScenarioError[] = [];
   const warnings: ScenarioError[] = [];
@@ -70,11 +75,18 @@ export function cellProblems(
   let firstCell: unknown;
   for (const cell of cells) {
     const paths = cell.map(({ axis }) => axis.path);
-    const cellData = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
+    const memberChanges: MemberChange[] = [];
+    const cellData = withoutForeignOptions(
+      withCell(data, cell, memberChanges),
+      paths,
+      checks.choices ?? SHIPPED_CHOICES,
+    );
     firstCell ??= cellData;
     const { problems, disabledPaths = [] } = checkData(cellData, checks);
     alwaysDisabled = (alwaysDisabled ?? disabledPaths).filter((path) => disabledPaths.includes(path));
-    for (const problem of problems) {
+    // Other errors would only follow from a refused number of members.
+    const ofMembers = memberProblems(memberChanges, cellData, checks.refusesLoss);
+    for (const problem of ofMembers.some(({ isWarning }) => !isWarning) ? ofMembers : [...ofMembers, ...problems]) {
       inCells.add(problemKey(problem));
       const path = formatPath(problem.path);
       if (problem.isDisabled && !firstDisabled.has(path)) firstDisabled.set(path, { problem, cell });
@@ -93,11 +105,13 @@ export function cellProblems(
   return { errors, warnings, fixedByAxes: cells.length === 0 ? [] : baseProblems.filter(isFixed), firstCell };
 }
 
-/** The scenario as it is in a cell. */
-export function withCell(data: unknown, cell: AxisCell): unknown {
+/** The scenario as it is in a cell. @param memberChanges is filled with those of the cell's values */
+export function withCell(data: unknown, cell: AxisCell, memberChanges: MemberChange[] = []): unknown {
   return cell.reduce((changed, { axis, value }) => {
     const applied = applySetting(changed, { path: axis.path, value: valueToSet(axis, value.text) });
-    return 'data' in applied ? applied.data : changed;
+    if ('problem' in applied) return changed;
+    memberChanges.push(...applied.memberChanges);
+    return applied.data;
   }, data);
 }
 
@@ -150,9 +164,11 @@ function overlap(earlier: string, later: string): boolean {
 const NOT_VARIED = ['name', 'description', 'sweep'];
 
 /** Whether applying this one value to the base scenario produces the problem. */
-function isCausedBy(problem: Problem, { axis, value }: AxisCell[number], data: unknown, checks: Checks): boolean {
+function isCausedBy(problem: Problem, { axis, value }: AxisCell[number], data: unknown, checks: CellChecks): boolean {
   const applied = applySetting(data, { path: axis.path, value: value.text });
-  return 'data' in applied && checkData(applied.data, checks).problems.map(problemKey).includes(problemKey(problem));
+  if ('problem' in applied) return false;
+  const ofMembers = memberProblems(applied.memberChanges, applied.data, checks.refusesLoss);
+  return [...ofMembers, ...checkData(applied.data, checks).problems].map(problemKey).includes(problemKey(problem));
 }
 
 /**

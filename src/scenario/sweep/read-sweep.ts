@@ -35,6 +35,13 @@ export interface SweepOptions extends Checks {
   readonly where?: readonly string[] | undefined;
   /** `ignored` skips the sweep, as for a single run; `by-value` checks each axis value once. Default: all cells are checked. */
   readonly sweep?: 'ignored' | 'by-value' | undefined;
+  /**
+   * Whether only the cells of the sweep will run. The scenario without its axes may then be invalid, in which case the first cell
+   * stands for it. Default: whether `vary` has an axis.
+   */
+  readonly runsOnlyCells?: boolean | undefined;
+  /** Whether new runs are planned, rather than stored ones opened. Only then is a number of members refused (member-count.ts). */
+  readonly plansNewRuns?: boolean | undefined;
 }
 
 /** What `parseScenario` knows of the scenario before it reads the sweep. */
@@ -64,6 +71,7 @@ const MAX_CELLS_CHECKED = 2000;
 export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepReading {
   const { data, problems } = scenario;
   const { choices = SHIPPED_CHOICES } = options;
+  const checks = { ...options, refusesLoss: options.plansNewRuns === true && options.runsOnlyCells === true };
 
   // 1. Read the axes, and count the cells without building them.
   const { validAxes, axisErrors } = readAxes(scenario, options);
@@ -78,7 +86,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     let toCheck: readonly AxisCell[] = [];
     if (validAxes.length > 0)
       toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : firstCellAndNeighbours(groups);
-    const found = cellProblems(toCheck, data, problems, options);
+    const found = cellProblems(toCheck, data, problems, checks);
     return { ...found, axes, errors: [...axisErrors, ...found.errors] };
   }
 
@@ -91,7 +99,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     set: scenario.set,
   });
   const toCheck = checksEveryCell(cells.length, options) ? cells : oneForEachValue(cells);
-  const found = cellProblems(toCheck, data, problems, options);
+  const found = cellProblems(toCheck, data, problems, checks);
   return {
     ...found,
     axes,
