@@ -5,6 +5,7 @@ import { durationText } from '../../words/duration.ts';
 import { listed, sentences } from '../../words/list.ts';
 import { faultsDuring } from './faults-during.ts';
 import type { NarratedEvent } from './story.ts';
+import { periodsOf } from './wait-chain.ts';
 
 /** What led up to an election. It blames no fault, since a recording shows only what coincided. */
 export interface LeaderChange {
@@ -33,9 +34,13 @@ export function leaderChange(
   const { member } = election;
   const previousElection = moments.findLast((moment) => moment.kind === 'became-leader' && moment.atUs < electedUs);
   const sinceUs = previousElection?.atUs ?? 0;
+  // An earlier campaign, after which the member followed a leader again, is no part of this election.
+  const state = recording.states[recording.members.indexOf(member)]!;
+  const [leaderless] = periodsOf(state.leader, -1, { fromUs: electedUs - 1, toUs: electedUs });
+  const earliestUs = Math.max(sinceUs + 1, leaderless?.fromUs ?? 0);
   const campaign = moments.find(
     (moment) =>
-      moment.kind === 'campaigned' && moment.member === member && moment.atUs > sinceUs && moment.atUs <= electedUs,
+      moment.kind === 'campaigned' && moment.member === member && moment.atUs >= earliestUs && moment.atUs <= electedUs,
   );
   const cause = campaign?.kind === 'campaigned' ? campaign.cause : undefined;
   if (cause?.kind === 'leader-transfer') {
@@ -52,12 +57,12 @@ export function leaderChange(
   // The election timer fired.
   const { leader, silentUs } = cause;
   const silentSinceUs = campaign!.atUs - silentUs;
-  const faults = faultsDuring(recording, { fromUs: silentSinceUs, toUs: campaign!.atUs }).map(({ text }) => text);
+  const faults = faultsDuring(recording, { fromUs: silentSinceUs, toUs: electedUs }).map(({ text }) => text);
   return {
     title: `${member} was elected after it heard nothing from ${leader} for ${durationText(silentUs)}.`,
     reason: sentences(
-      faults.length === 0 ? 'No fault was in force meanwhile.' : `In force meanwhile: ${listed(faults)}.`,
-      `The election took ${durationText(electedUs - campaign!.atUs)}.`,
+      `The election then took ${durationText(electedUs - campaign!.atUs)}.`,
+      faults.length === 0 ? 'No fault was in force meanwhile.' : `Faults in force meanwhile: ${listed(faults)}.`,
     ),
     events: between(story, silentSinceUs, electedUs).slice(-6),
   };

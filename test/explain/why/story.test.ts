@@ -32,6 +32,21 @@ test.each([
   const elected = recording.moments.find(({ kind, atUs }) => kind === 'became-leader' && atUs > recording.startUs)!;
   const change = leaderChange(recording, storyOf(recording), elected.atUs)!;
   expect(change.title).toMatch(/^m2 was elected after it heard nothing from m1 for 1\.\d s\.$/);
-  expect(change.reason).toContain(`In force meanwhile: ${noun}.`);
+  expect(change.reason).toContain(`Faults in force meanwhile: ${noun}.`);
   expect(change.events.at(-1)!.text).toMatch(/^m2 leads/);
+});
+
+test("a change of leader leaves out the winner's campaigns during an earlier partition", () => {
+  const { recording } = recorded(`name: rejoined
+cluster: { leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 1/s }
+stop: { after: 15s }
+faults:
+  - { at: 1s, action: partition, target: m2, for: 3s }
+  - { at: 5s, action: partition, target: m3, for: 3s }
+  - { at: 10s, action: crash, target: m1 }`);
+  const elected = recording.moments.findLast(({ kind }) => kind === 'became-leader')!;
+  expect(leaderChange(recording, storyOf(recording), elected.atUs)!.reason).toMatch(
+    /^The election then took [\d.]+ ms\. Faults in force meanwhile: m1's crash\.$/,
+  );
 });
