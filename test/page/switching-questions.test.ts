@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { LESSONS } from '../../src/page/lessons/index.ts';
 import { open, SMALL_RUN, startChromium } from './chromium.ts';
 
 /**
@@ -107,6 +108,27 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     await page.getByRole('button', { name: 'Run it again' }).click();
     await currentAnswerOf(page).waitFor();
     expect(troubles).toEqual([]);
+  });
+
+  test('keeps the choices for an embed while an edit runs', async () => {
+    const { page } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'Share' }).click();
+    await page.getByText('Embed in a wiki').click();
+    await page.getByLabel('Theme').selectOption('dark');
+    await editNumber(page);
+    expect(await page.getByLabel('Theme').inputValue()).toBe('dark');
+  });
+
+  test('saves a stopped question with its own scenario after a lesson that replays a schedule', async () => {
+    const { name } = LESSONS.find((lesson) => 'schedule' in lesson)!;
+    const { page } = await open(browser, { hash: `#/lessons/${name}/1`, reducedMotion: 'reduce' });
+    await page.evaluate(`globalThis.stalled = 'name: election'; ${OBSERVE}; location.hash = '#/ask/election'`);
+    await page.getByRole('button', { name: 'Stop', exact: true }).click();
+    await page.getByRole('button', { name: 'Share' }).click();
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Save as an interactive report' }).click();
+    expect((await download).suggestedFilename()).toBe('election.html');
+    expect(await page.getByRole('button', { name: 'As a PNG' }).count()).toBe(0);
   });
 
   test('does not show the old metrics as "before" after Stop and an edit', async () => {

@@ -51,9 +51,11 @@ export function shownRun(): SharedRun | undefined {
   if (run === undefined) return undefined;
   const question = ownQuestion.value.trim();
   const sweep = sharedSweep.value;
+  // The run of a schedule, which has no text, may be left over from before a scenario was opened.
+  const isSchedule = run.schedule !== undefined && session.text.value === '';
   return {
     // An edit counts at once, even if its run is still in progress or was stopped.
-    text: run.schedule === undefined ? session.valid.value!.text : run.text,
+    text: isSchedule ? '' : (session.valid.value?.text ?? ''),
     sweep,
     atS: player.nowSec.value,
     pinned: (session.counterpart.value ?? session.pinned.value)?.text,

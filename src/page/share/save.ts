@@ -45,7 +45,7 @@ export function fileNameOf(scenarioName: string): string {
 export async function saveReport(run: PlayedRun): Promise<void> {
   const shared = shownRun();
   // The scenario may be newer than the run.
-  const isOfThisRun = shared?.text === run.text;
+  const isOfThisRun = shared !== undefined && !session.isStale.value;
   const failures = isOfThisRun && !shared.hidesAnswer ? openedFailures.value : [];
   // The static text is visible before the app starts, so it is left out if the answer is to be hidden.
   const sections = shared?.hidesAnswer ? [] : staticSections(isOfThisRun ? run : undefined, failures);
@@ -67,7 +67,7 @@ export async function saveReport(run: PlayedRun): Promise<void> {
     isOneRun: true,
     sweepResults: plan.value && !shared?.hidesAnswer ? await packData(savedResultsOf(plan.value)) : undefined,
   };
-  const { name } = run.schedule === undefined ? session.valid.value!.settings : run.settings;
+  const { name } = shared?.text ? session.valid.value!.settings : run.settings;
   const title = `${shared?.question ?? name}: etcdsim`;
   const html = reportDocument(emptyPage(), { title, sections, content: own });
   saveFile(`${fileNameOf(name)}.html`, html, 'text/html');

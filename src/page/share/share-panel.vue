@@ -25,7 +25,7 @@ import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './questi
 import { isPrivate, webAddress } from './reach.ts';
 import { fileNameOf, saveFile, saveReport } from './save.ts';
 
-const { run, isStale, replication } = session;
+const { run, hasResult, replication } = session;
 const box = useTemplateRef('box');
 const file = computed(() => `${fileNameOf(session.valid.value?.settings.name ?? '')}.yaml`);
 const replicationFlag = computed(() => (replication.value === 0 ? '' : ` --replication ${replication.value}`));
@@ -151,7 +151,7 @@ watch(place, (now) => {
         <dt>Link</dt>
         <dd><CopyButton :text="link" what="the link">Copy a link for this computer</CopyButton></dd>
       </template>
-      <template v-if="!isAnswerHidden && !isSweeping && !isStale">
+      <template v-if="!isAnswerHidden && !isSweeping && hasResult">
         <dt>Answer</dt>
         <dd>
           <button type="button" @click="savePicture('png')">As a PNG</button>
@@ -183,7 +183,7 @@ watch(place, (now) => {
         <CopyButton :text="() => command" what="the command">Copy</CopyButton>
       </div>
     </div>
-    <details v-if="hasLinks && !isSweeping && !isStale" class="embedding" :open="showsEmbedForm" @toggle="showsEmbedForm = ($event.target as HTMLDetailsElement).open">
+    <details v-if="hasLinks && !isSweeping && hasResult" class="embedding" :open="showsEmbedForm" @toggle="showsEmbedForm = ($event.target as HTMLDetailsElement).open">
       <summary>Embed in a wiki or in slides</summary>
       <div v-if="showsEmbedForm" class="field">
         <p v-if="!linksWorkElsewhere">Like a link, this code works only on this computer.</p>

@@ -66,9 +66,10 @@ onUnmounted(() => latest?.stop());
 // The results: summary, chart and tables.
 
 const measured = computed(() => new Set(cells.value.flatMap(({ metrics }) => Object.keys(metrics))));
-const metricNames = computed(
-  () => new Set([...Object.keys(session.run.value?.result.metrics ?? {}), ...measured.value]),
-);
+const metricNames = computed(() => {
+  const ofRun = session.hasResult.value ? Object.keys(session.run.value!.result.metrics) : [];
+  return new Set([...ofRun, ...measured.value]);
+});
 const lacksMetric = computed(() => plan.value?.metric !== undefined && !measured.value.has(plan.value.metric));
 const problem = computed(() => {
   if (isDone.value && lacksMetric.value) return `No run has measured "${plan.value!.metric}". Choose another metric.`;
