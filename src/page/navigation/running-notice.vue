@@ -1,8 +1,9 @@
 <!-- A bar with a Stop button that appears while a slow simulation runs. It also stops a run that exceeds the time limit. -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, watch } from 'vue';
+import { showsReport } from '../report/opened.ts';
 import { session } from '../session.ts';
-import { place } from './place.ts';
+import { isPlayground, place } from './place.ts';
 
 /** A run that takes longer than this gets a notice, ms. */
 const NOTICE_AFTER_MS = 800;
@@ -13,8 +14,12 @@ const TIMEOUT_FACTOR = 5;
 
 const isLong = ref(false);
 const wasStopped = ref(false);
-/** A schedule of `check` has no text, and a text with errors cannot run. */
-const canRestart = computed(() => session.text.value === session.valid.value?.text);
+const canRestart = computed(() => {
+  // Lessons, puzzles and a report's text show only the runs that they have started themselves.
+  const showsAnyRun = !showsReport.value && (isPlayground(place.value) || place.value.kind === 'embed');
+  // A schedule of `check` has no text, and a text with errors cannot run.
+  return showsAnyRun && session.text.value === session.valid.value?.text;
+});
 let timers: ReturnType<typeof setTimeout>[] = [];
 
 function clear(): void {
