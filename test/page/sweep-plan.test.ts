@@ -131,7 +131,7 @@ workload: { kind: sequential, operations: put, count: 1 }`);
     const cell = scenarioIn({ text, set, axes: scenario.sweep.axes }, { 'client.balancer': 'pick-leader' });
     expect(cell?.client.balancer).toEqual(own.settings.client.balancer);
     expect(variedText(planOf(own, FORM) as SweepPlan, 'Delay')).toBe(
-      'The sweep varies "Delay" from 0 ms to 9 ms, and routes by round-robin or pick-leader, in place of what the scenario says. ' +
+      'The sweep varies "Delay" from 0 ms to 9 ms, and routes by round-robin or pick-leader. This overrides the scenario above. ' +
         'Balancer options: pick-leader with poll-interval = 30s.',
     );
   });

@@ -8,7 +8,7 @@ import type { Period } from './wait-chain.ts';
 export interface FaultRow {
   /** `m3's partition from its peers` */
   readonly text: string;
-  /** The parts of that period in which it was in force. They are empty for a fault that is over at once. */
+  /** The parts of that period in which it was in force. They have no length for a fault that is over at once. */
   readonly periods: readonly Period[];
 }
 

@@ -22,7 +22,7 @@ export interface WaitRow {
   readonly text: string;
   readonly waits: readonly Wait[];
   readonly us: number;
-  /** How long the like holds for a normal request, at any member; undefined if that is not known. */
+  /** How long the same fact holds for a normal request, at any member; undefined if that is not known. */
   readonly usualUs: number | undefined;
 }
 

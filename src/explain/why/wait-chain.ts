@@ -61,7 +61,7 @@ export class WaitChain {
   /**
    * Adds a fact that holds until `eventUs`, or for the rest of the attempt if that is NaN.
    *
-   * @param states replace the fact where they hold, the first before the others. That its member is down or hangs comes before all.
+   * @param states replace the fact where they hold, in order of precedence. A member that is down or hung overrides them all.
    */
   until(eventUs: number, fact: WaitFact, ...states: readonly States[]): void {
     const period = { fromUs: this.nowUs, toUs: Number.isNaN(eventUs) ? Number.POSITIVE_INFINITY : eventUs };

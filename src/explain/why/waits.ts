@@ -43,8 +43,8 @@ export function followAttempts(recording: Recording, row: number): readonly Foll
     if (i > deciding) return { attempt, waits: [], messages: [] };
     // An attempt counts until it fails, or until the next one takes over.
     const nextUs = i === deciding ? endUs : attempts[i + 1]!.sentUs;
-    const isLastWord = i === deciding && recording.requests.columns.error[row] === attempt.failure;
-    const toUs = attempt.failedUs < nextUs && !isLastWord ? attempt.failedUs : nextUs;
+    const isFinalOutcome = i === deciding && recording.requests.columns.error[row] === attempt.failure;
+    const toUs = attempt.failedUs < nextUs && !isFinalOutcome ? attempt.failedUs : nextUs;
     const chain = new WaitChain(recording, { fromUs, toUs });
     chain.until(attempt.sentUs, { name: i === 0 ? 'client' : 'retry' });
     new AttemptFollower(recording, attempt, chain).follow(kinds[columns.kind[row]!]!);

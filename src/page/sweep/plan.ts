@@ -171,7 +171,7 @@ export function variedText(plan: SweepPlan, title: string): string {
   const [setting, balancers] = plainAxes(swept.axes).map(({ values }) => values.map(({ label }) => label));
   const range = `The sweep varies "${title}" from ${setting![0]} to ${setting!.at(-1)}`;
   const routing = balancers === undefined ? '' : `, and routes by ${eitherOf(balancers)}`;
-  return sentences(`${range}${routing}, in place of what the scenario says.`, balancerOptionsText(swept));
+  return sentences(`${range}${routing}. This overrides the scenario above.`, balancerOptionsText(swept));
 }
 
 /** The command's `sweep.csv` with all metrics, as it is without `--metrics`. */

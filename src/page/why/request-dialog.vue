@@ -1,6 +1,6 @@
 <!--
   Shows the latency of the request that the user selected, as a waterfall chart: one row for each fact that held while an attempt
-  waited, with its duration and the like duration without faults. The faults that were in force follow on the same time axis.
+  waited, with its duration and its normal duration without faults. The faults that were in force follow on the same time axis.
   The request may belong to the *pinned* run, which the current run is compared with. The cluster plays only the current run, so
   such a request cannot be watched.
 -->
