@@ -4,17 +4,18 @@ import { CST, Lexer } from 'yaml';
 import { HIDDEN, withoutSecrets } from '../words/address.ts';
 import { isMap } from './path.ts';
 
-/** The login of an address without a scheme, as in `bob:password@host`. An image's digest is none. */
-const BARE_LOGIN = /(?<![\w/.:-])[\w.-]+:[^\s@/]{1,200}@(?!sha256:)(?=[\w[])/g;
+/** The login of an address without a scheme, as in `bob:password@host`. A `mailto:` link, a time of day and an image's digest are not logins. */
+const BARE_LOGIN = /(?<![\w/.:-])(?!mailto:|\d\d?:\d\d?@)[\w.-]+:[^\s@/]{1,200}@(?!sha256:)(?=[\w[])/g;
 
 const hideInProse = (text: string): string => withoutSecrets(text).replace(BARE_LOGIN, `${HIDDEN}@`);
 
-/** Outside comments and the description, `a:b@c` is rather a key prefix than a login. */
+/** Outside comments and the description, `a:b@c` is more likely a key prefix than a login. */
 const hiderFor = (key: string): ((text: string) => string) => (key === 'description' ? hideInProse : withoutSecrets);
 
 /** The same scenario, with its comments and its layout. */
 export function withoutScenarioSecrets(text: string): string {
-  if (hideInProse(text) === text) return text;
+  // Escapes can disguise a URL: some programs write JSON with `https:\/\/`.
+  if (!text.includes('\\') && hideInProse(text) === text) return text;
   let result = '';
   let isScalar = false;
   let previousScalar = '';

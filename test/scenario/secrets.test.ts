@@ -24,6 +24,7 @@ test.each([
 test.each([
   'description: |\n  # https://example.org/docs\nname: a # b\n',
   'prefix: user:1@example.org\n',
+  'description: "Outage at 10:30@eu-west.\\nAsk mailto:ops@example.org"\n',
   '# https://example.org/docs, by me@example.org, with etcd:v3.6@sha256:12ab\nname: a\n',
 ])('%j stays as it is', (text) => {
   expect(withoutScenarioSecrets(text)).toBe(text);
@@ -38,6 +39,7 @@ test.each([
   [`description: |\n  # bob:pw@prom:9090\nname: a`, { description: '# ***@prom:9090\n', name: 'a' }],
   [`description: 'it''s ${ADDRESS}'`, { description: `it's ${HIDDEN_URL}` }],
   [JSON.stringify({ description: `"${ADDRESS}"\nbob:pw@prom` }), { description: `"${HIDDEN_URL}"\n***@prom` }],
+  [JSON.stringify({ description: ADDRESS }).replaceAll('/', '\\/'), { description: HIDDEN_URL }],
   ['description: bob:pw@prom:9090\n  has it', { description: '***@prom:9090 has it' }],
   [`a: { etcd-name: ${ADDRESS}, b: [${ADDRESS}] }`, { a: { 'etcd-name': HIDDEN_URL, b: [HIDDEN_URL] } }],
   [`cases:\n  ${ADDRESS}: {}`, { cases: { [HIDDEN_URL]: {} } }],
