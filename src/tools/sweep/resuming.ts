@@ -6,11 +6,13 @@
 import { join } from 'node:path';
 import type { CellResult } from '../../analysis/judging/cell.ts';
 import { UsageError } from '../../cli/failure.ts';
+import { InvalidScenario } from '../../scenario/error.ts';
 import { counted } from '../../words/number.ts';
 import { shellWord } from '../../words/shell.ts';
 import { buildText, differences, isSameBuild, relabelled, type SweepIdentity, sweepId } from './identity.ts';
 import { JOURNAL } from './journal.ts';
-import type { JournalContent } from './read-journal.ts';
+import { otherBuildOf } from './other-build.ts';
+import { type JournalContent, readJournal } from './read-journal.ts';
 
 export interface ResumedSweep {
   readonly identity: SweepIdentity;
@@ -79,4 +81,22 @@ function otherBuildError(folder: string, { identity, completed }: JournalContent
       `  etcdsim merge ${shellWord(folder)} --partial`,
     ].join('\n'),
   );
+}
+
+/** This release may refuse a sweep that another build has run. If `folder` has such runs, adds to the error how to open them. */
+export async function withMergeHint(error: unknown, folder: string): Promise<unknown> {
+  if (!(error instanceof InvalidScenario)) return error;
+  const existing = await readJournal(join(folder, JOURNAL)).catch(() => undefined);
+  const otherBuild = existing && otherBuildOf(existing.identity);
+  if (existing === undefined || otherBuild === undefined) return error;
+  return new InvalidScenario([
+    ...error.errors,
+    {
+      place: { kind: 'flag', flag: '--resume' },
+      path: '',
+      message: `cannot resume the sweep in ${folder}, which is from etcdsim ${otherBuild}`,
+      hint: 'its files are unchanged. This shows its finished runs:',
+      examples: [`etcdsim merge ${shellWord(folder)}${existing.finished ? '' : ' --partial'}`],
+    },
+  ]);
 }
