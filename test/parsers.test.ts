@@ -89,7 +89,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
       const file = join(emptyFolder(), 'cells.jsonl');
       writeFileSync(file, text);
       const journal = await readJournal(file);
-      await fromCopy(journal!.source);
+      await fromCopy(journal!.source, journal!.identity);
       mergeResults([journal!, journal!].map((part) => ({ ...part, folder: 'part', command: undefined })));
     },
   },

@@ -13,7 +13,7 @@ import { planOf } from '../../src/page/sweep/plan.ts';
 import { type ParseOptions, parseScenario, type ResolvedScenario, settingsOfCell } from '../../src/scenario/index.ts';
 import { roundTripUs } from '../../src/scenario/resolve-network.ts';
 import { cellsOf } from '../../src/scenario/sweep/cells.ts';
-import { emptyFolder, inFolder, invoke } from '../cli/invoke.ts';
+import { contentOf, emptyFolder, inFolder, invoke } from '../cli/invoke.ts';
 import { invokeOn } from '../cli/invoke-scenario.ts';
 import { measured } from '../measurements.ts';
 import { SEEDS, Sometimes } from '../seeds.ts';
@@ -123,7 +123,7 @@ describe('commands', { tags: 'long' }, () => {
   });
 });
 
-describe('what release 2.2.0 stored of `--vary members=3,5`', { tags: 'long' }, () => {
+describe('a sweep over 3 and 5 members that release 2.2.0 stored', { tags: 'long' }, () => {
   function commandsWithStored() {
     const folder = emptyFolder();
     cpSync(fileURLToPath(new URL('stored-2.2.0', import.meta.url)), folder, { recursive: true });
@@ -137,6 +137,24 @@ describe('what release 2.2.0 stored of `--vary members=3,5`', { tags: 'long' }, 
     );
     expect(exitCode, stderr).toBe(0);
     expect(JSON.parse(stdout).map(({ cell }: Data) => cell['cluster.members'])).toEqual(['3', '5']);
+  });
+
+  // The members are a, b and c in one case. The other case has `cluster.members: 5` and `cluster.leader: m1`.
+  test('opens as named cases whose members have different names', async () => {
+    const { exitCode, stdout, stderr } = await commandsWithStored().etcdsim(
+      'merge mixed-names --metrics errors --format json --out merged',
+    );
+    expect(exitCode, stderr).toBe(0);
+    expect(JSON.parse(stdout).map(({ cell }: Data) => cell['size'])).toEqual(['three', 'five']);
+  });
+
+  test('is not resumed, but stays as it is, and the error shows how to open it', async () => {
+    const { folder, etcdsim } = commandsWithStored();
+    writeFileSync(join(folder, 'a.yaml'), JSON.stringify(OWN_DISKS));
+    const before = contentOf(join(folder, 'own-disks'));
+    const { exitCode, stderr } = await etcdsim('sweep a.yaml --vary members=3,5 --out own-disks --resume');
+    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/etcdsim merge own-disks\n$/)]);
+    expect(contentOf(join(folder, 'own-disks'))).toEqual(before);
   });
 
   test('is repeated from its manifest with warnings, but gets no new values', async () => {

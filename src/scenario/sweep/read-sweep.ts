@@ -33,8 +33,11 @@ export interface SweepOptions extends Checks {
   readonly vary?: readonly SweepAxis[] | undefined;
   /** Conditions in addition to the file's. */
   readonly where?: readonly string[] | undefined;
-  /** `ignored` skips the sweep, as for a single run; `by-value` checks each axis value once. Default: all cells are checked. */
-  readonly sweep?: 'ignored' | 'by-value' | undefined;
+  /**
+   * `ignored` skips the sweep, as for a single run; `by-value` checks each axis value once. `stored` is for cells that have already run,
+   * and accepts them even if this release would not. Default: all cells are checked.
+   */
+  readonly sweep?: 'ignored' | 'by-value' | 'stored' | undefined;
   /**
    * Whether only the cells of the sweep will run. The scenario without its axes may then be invalid, in which case the first cell
    * stands for it. Default: whether `vary` has an axis.
@@ -72,6 +75,10 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const { data, problems } = scenario;
   const { choices = SHIPPED_CHOICES } = options;
   const checks = { ...options, refusesLoss: options.plansNewRuns === true && options.runsOnlyCells === true };
+  const problemsOf = (cells: readonly AxisCell[]): CellProblems => {
+    const found = cellProblems(cells, data, problems, checks);
+    return options.sweep === 'stored' ? { ...found, errors: [] } : found;
+  };
 
   // 1. Read the axes, and count the cells without building them.
   const { validAxes, axisErrors } = readAxes(scenario, options);
@@ -86,7 +93,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     let toCheck: readonly AxisCell[] = [];
     if (validAxes.length > 0)
       toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : firstCellAndNeighbours(groups);
-    const found = cellProblems(toCheck, data, problems, checks);
+    const found = problemsOf(toCheck);
     return { ...found, axes, errors: [...axisErrors, ...found.errors] };
   }
 
@@ -99,7 +106,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     set: scenario.set,
   });
   const toCheck = checksEveryCell(cells.length, options) ? cells : oneForEachValue(cells);
-  const found = cellProblems(toCheck, data, problems, checks);
+  const found = problemsOf(toCheck);
   return {
     ...found,
     axes,
@@ -143,7 +150,7 @@ function tooManyCells(scenario: ReadScenario, cellCount: number): ScenarioError 
 }
 
 function checksEveryCell(cellCount: number, { sweep }: SweepOptions): boolean {
-  return sweep !== 'by-value' && cellCount <= MAX_CELLS_CHECKED;
+  return sweep === undefined && cellCount <= MAX_CELLS_CHECKED;
 }
 
 function valuesByPath(cell: AxisCell): SweepCell {
