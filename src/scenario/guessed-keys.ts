@@ -111,6 +111,7 @@ const TRANSLATIONS: readonly (readonly [key: RegExp, translate: Translate])[] = 
   [/^(?:rtt|ping|roundtrip(?:time)?)$/, roundTrip],
   [/^(?:until|end|ends|endat|endtime|stop|stopat)$/, faultEnd],
   [/^(?:name|id|label|title|description|comment|note)$/, faultLabel],
+  [/^peer$/, faultPeer],
   [/^consistency$|^(?:serializ|lineariz)able$/, consistency],
   [/^(?:key)?distribution$|^zipf|^hotkeys$/, distribution],
   [/^(?:metrics|outputs?|report|format)$/, outputChoice],
@@ -188,6 +189,15 @@ function distribution({ path, known }: UnknownKey, value: unknown): Translation 
   }
   if (!known.includes('key-space')) return undefined;
   return { hint: 'all keys are equally likely; to send more requests to each, lower key-space', examples: [] };
+}
+
+/** Beside `target`, a peer is the other end of a link. */
+function faultPeer({ path, data, known }: UnknownKey): Translation | undefined {
+  if (!known.includes('action') || valueAt(data, path.with(-1, 'target')) === undefined) return undefined;
+  return {
+    hint: 'remove it: this fault cannot be limited to one peer. To give one link loss or delay for the whole run, use network.links. To cut one link, use the fault cut-link',
+    examples: [],
+  };
 }
 
 function outputChoice({ path }: UnknownKey): Translation | undefined {

@@ -272,3 +272,12 @@ test.each(['watchers', 'watches'])(
     ]);
   },
 );
+
+test.each([
+  [{ target: 'm1', peer: 'm2' }, 'network.links'],
+  [{ peer: 'm2' }, 'did you mean target?'],
+])('the error for packet loss with %j hints at %s', (hosts, hint) => {
+  const faults = [{ at: '1s', action: 'packet-loss', ratio: '5%', ...hosts }];
+  const errors = errorsOf({ name: 'a', workload: { kind: 'sequential', count: 1 }, faults });
+  expect(errors.filter(isUnknownKey)).toMatchObject([{ hint: expect.stringContaining(hint) }]);
+});
