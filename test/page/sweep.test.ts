@@ -266,6 +266,16 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(troubles).toEqual([]);
   });
 
+  test("warns if a member's CPU was saturated", async () => {
+    const text = `name: slow
+cluster: { cpu: { cores: 1, speed: 0.05 } }
+workload: { kind: open-loop, operations: put, rate: 100/s, count: 200 }`;
+    const { page, troubles } = await open(browser, { hash: await linkWith({ from: '200', to: '220' }, { text }) });
+    await cardOf(page).getByRole('table').first().waitFor();
+    expect(await cardOf(page).textContent()).toMatch(/Warning: in .* runs, a member's CPU was saturated/);
+    expect(troubles).toEqual([]);
+  });
+
   test('can vary a setting found by search, and clears its results when the form changes', async () => {
     const { page, troubles, press, card } = await opened(360);
     await press('Search');

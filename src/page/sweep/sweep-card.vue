@@ -7,6 +7,7 @@ import { comparisonsOf } from '../../explain/sweep/sweep-comparison.ts';
 import { sweepFigure, sweepRatioFigure } from '../../explain/sweep/sweep-report.ts';
 import { needsMoreRuns, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.ts';
 import { figureSvg } from '../../report/figures/figure.ts';
+import { resultWarnings } from '../../run/measuring/result-warnings.ts';
 import { unbroken } from '../../words/number.ts';
 import YamlError from '../editor/yaml-error.vue';
 import { session } from '../session.ts';
@@ -82,6 +83,7 @@ const swept = computed(() =>
 /** The results once all runs are done. Partial results are plotted, but no conclusion is drawn from them. */
 const finished = computed(() => (isDone.value ? swept.value : undefined));
 const answer = computed(() => finished.value && sweepAnswer(finished.value));
+const warnings = computed(() => (finished.value ? resultWarnings(cells.value) : []));
 const comparisons = computed(() => (finished.value ? comparisonsOf(finished.value) : []));
 const tables = computed(() => comparisons.value.map(comparisonTable));
 const ratios = computed(() => finished.value && sweepRatioFigure(finished.value));
@@ -144,6 +146,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
       <p role="status">
         <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.summary) }}</template>
       </p>
+      <p v-for="warning in warnings" :key="warning" class="warning">Warning: {{ unbroken(warning) }}</p>
       <details v-if="answer?.caveats" class="caveats">
         <summary>Caveats</summary>
         {{ unbroken(answer.caveats) }}
