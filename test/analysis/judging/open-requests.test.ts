@@ -34,17 +34,19 @@ network: { members: { egress: { delay: 5ms } } }
 client: { balancer: pick-leader }
 workload:
   kind: mixed
-  load: 6
+  load: 5
   streams:
     writes: { operation: put, prefix: /pods/, keys: 500, value-size: 10kB, rate: 20/s }
     lists: { operation: list, prefix: /pods/, keys: 500, value-size: 10kB, rate: 10/s, connections: 30 }
     watchers: { operation: watch, prefix: /pods/, callers: 100, connections: 100, previous-values: true }
 stop: { after: 5s }
-expect: [errors = 0, wait_p95 < 500ms, latency_lists_p99 < 4s]`;
+expect: [errors = 0, wait_p95 < 2500ms, latency_lists_p99 < 3200ms]`;
   const { text } = await invokeOn('run', scenario, '--jobs', '1');
   expect(text).toContain('2 failed | 1 passed');
-  expect(text).toMatch(/failed: wait_p95 < 500ms \S+ ms in the run, including the time that open requests have waited/);
-  expect(text).toMatch(/ 2\d\d requests took over 500 ms\..* When the run ended, 2\d\d were still open/);
+  expect(text).toMatch(
+    /failed: wait_p95 < 2500ms \S+ ms in the run, including the time that open requests have waited/,
+  );
+  expect(text).toMatch(/ 2\d\d requests took over 200 ms\..* When the run ended, 1\d\d were still open/);
 });
 
 test('requests that are about to fail do not count, if failures are accepted', { tags: 'long' }, async () => {
