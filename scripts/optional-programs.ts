@@ -23,6 +23,8 @@ export interface OptionalProgram {
   readonly commands: readonly string[];
   /** The packages that .ci/run installs; empty if Debian has none. */
   readonly debian: readonly string[];
+  /** The program takes long to install or to start, so its tests count as slow, and the gate does not install it. */
+  readonly isSlow?: true;
   /** npm or its scripts may start these commands, so they are not hidden from tests without the tag. */
   readonly isUsedByNpm?: true;
   /** Returns the program's path. By default, all commands must be on PATH. */
@@ -44,7 +46,7 @@ export const OPTIONAL_PROGRAMS: Readonly<Record<string, OptionalProgram>> = {
   curl: { commands: ['curl'], debian: ['curl'] },
   etcd: { commands: ['etcd'], debian: ['etcd-server'] },
   etcdctl: { commands: ['etcdctl'], debian: ['etcd-client'] },
-  firefox: { commands: ['firefox-esr'], debian: ['firefox-esr'] },
+  firefox: { commands: ['firefox-esr'], debian: ['firefox-esr'], isSlow: true },
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
   go: {
     commands: ['go', 'gofmt'],
@@ -55,17 +57,20 @@ export const OPTIONAL_PROGRAMS: Readonly<Record<string, OptionalProgram>> = {
   jupyter: {
     commands: ['python3'],
     debian: ['jupyter-nbconvert', 'python3-ipykernel', 'python3-pandas', 'python3-matplotlib'],
+    isSlow: true,
     find: () =>
       onPath('python3').find((python) => spawnSync(python, ['-c', HAS_LIBRARIES], { timeout: 60_000 }).status === 0),
   },
   kubelet: {
     commands: ['kubelet', 'haproxy', 'mount'],
     debian: ['haproxy', 'mount', 'util-linux'],
+    isSlow: true,
     find: (commands) => (canConfineKubelets() ? findAll(commands) : undefined),
   },
   kubernetes: {
     commands: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl', 'openssl'],
     debian: ['openssl'],
+    isSlow: true,
   },
   namespaces: {
     commands: ['unshare', 'nsenter', 'ip'],
@@ -74,13 +79,13 @@ export const OPTIONAL_PROGRAMS: Readonly<Record<string, OptionalProgram>> = {
     find: (commands) =>
       spawnSync('unshare', TUNNEL, { timeout: 60_000 }).status === 0 ? findAll(commands) : undefined,
   },
-  parallel: { commands: ['parallel'], debian: ['parallel'] },
-  powershell: { commands: ['pwsh'], debian: [] },
+  parallel: { commands: ['parallel'], debian: ['parallel'], isSlow: true },
+  powershell: { commands: ['pwsh'], debian: [], isSlow: true },
   prometheus: { commands: ['prometheus', 'promtool'], debian: ['prometheus'] },
-  slurm: { commands: ['slurmctld', 'slurmd', 'sbatch', 'scancel', 'sinfo', 'squeue'], debian: ['slurm-wlm'] },
-  strace: { commands: ['strace'], debian: ['strace'] },
-  tensorflow: { commands: [], debian: [], find: () => (existsSync(TENSORFLOW) ? TENSORFLOW : undefined) },
-  xgboost: { commands: ['xgboost'], debian: ['xgboost'] },
+  slurm: { commands: ['slurmctld', 'slurmd', 'sbatch', 'scancel', 'sinfo', 'squeue'], debian: ['slurm-wlm'], isSlow: true },
+  strace: { commands: ['strace'], debian: ['strace'], isSlow: true },
+  tensorflow: { commands: [], debian: [], find: () => (existsSync(TENSORFLOW) ? TENSORFLOW : undefined), isSlow: true },
+  xgboost: { commands: ['xgboost'], debian: ['xgboost'], isSlow: true },
   zsh: { commands: ['zsh'], debian: ['zsh'] },
 };
 

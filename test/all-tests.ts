@@ -1,2 +1,2 @@
-/** Whether to run the slow tests that mostly repeat others, too. The scheduled workflow does. */
-export const RUNS_ALL_TESTS = process.env['ETCDSIM_ALL_TESTS'] !== undefined;
+/** Whether this is the full run, in which some tests check more cases. */
+export const RUNS_ALL_TESTS = Boolean(process.env['ETCDSIM_ALL_TESTS']);

@@ -1,10 +1,14 @@
-/** The seeds of property tests, from vitest.config.ts: fixed ones in `npm test`, and a fresh one too in `npm run test:long`. */
-export const SEEDS: readonly number[] = process.env['ETCDSIM_TEST_SEEDS']!.split(',').map(Number);
+const FIXED_SEEDS = [1, 20_240_607];
 
-/** In long tests, this seed is drawn at random for each run. To repeat a run, set ETCDSIM_TEST_SEED to the printed value. */
-export const FRESH_SEED = SEEDS.at(-1)!;
+/** The seed that the full run or `npm run properties` has drawn and printed. To repeat such a run, set the variable to that seed. */
+const drawn = process.env['ETCDSIM_TEST_SEED'];
+export const FRESH_SEEDS: readonly number[] = drawn ? [Number(drawn)] : [];
 
-console.info(`ETCDSIM_TEST_SEED=${FRESH_SEED}`);
+/** The seeds of property tests. */
+export const SEEDS: readonly number[] = [...FIXED_SEEDS, ...FRESH_SEEDS];
+
+/** For a test that can afford only one seed: the fresh one, if there is one. */
+export const LAST_SEED = SEEDS.at(-1)!;
 
 /**
  * Counts what happened in a property's runs: an idle property must not pass. Each case has to come up about ten times per seed, or be

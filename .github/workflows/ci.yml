@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # The weekly workflow and the release run these jobs too, with the slow tests.
+  # The weekly workflow and the release run these jobs too, with the slow tests and a fresh seed.
   workflow_call:
     inputs:
       all-tests: { type: boolean, default: false }
@@ -13,20 +13,10 @@ permissions:
   contents: read
 
 jobs:
-  short-tests:
+  # The gate, or the full run if all-tests is set.
+  tests:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 26
-      - run: npm ci && npm test
-
-  # Lint, types and all tests, with real servers and a browser.
-  long-tests:
-    runs-on: ubuntu-latest
-    timeout-minutes: ${{ inputs.all-tests && 180 || 90 }}
+    timeout-minutes: ${{ inputs.all-tests && 180 || 60 }}
     # Images of Debian run as root, which .ci/run needs to install what is missing.
     # The tests of real servers make network namespaces, which a container may not by default.
     container: { image: "debian:12", options: --privileged }
@@ -44,8 +34,9 @@ jobs:
           cache-dependency-path: |
             balancer/go.sum
             driver/**/go.sum
-      # .ci/run installs Kubernetes and PowerShell with it.
+      # The full run installs Kubernetes and PowerShell with it.
       - uses: mamba-org/setup-micromamba@v3
+        if: ${{ inputs.all-tests }}
         with:
           init-shell: none
       # The checkout belongs to another user than root.

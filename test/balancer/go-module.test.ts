@@ -24,7 +24,12 @@ for (const module of ['balancer', 'driver'] as const) {
   });
 }
 
-test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go'] }, async ({ skip }) => {
+test('the tests of balancer/ that need no etcd pass', { tags: 'go' }, async () => {
+  const printed = await goAtLength('balancer', 'test', '-short', '-vet=off', '-count=1', './...');
+  expect(printed).toMatch(/^ok\s+etcdsim-balancer\s/m);
+});
+
+test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go', 'slow'] }, async ({ skip }) => {
   const hasRaceDetector = go('balancer', 'env', 'CGO_ENABLED') === '1';
   // The tests mostly wait, so more of them run at once than there are cores.
   const flags = [`-race=${hasRaceDetector}`, '-vet=off', '-count=1', '-parallel=6'];

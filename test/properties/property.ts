@@ -5,15 +5,15 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/run/index.ts';
 import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.ts';
-import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.ts';
+import { FRESH_SEEDS, SEEDS, Sometimes } from '../seeds.ts';
 import { LONG_DEADLINE_MS } from '../set-up/deadlines.ts';
 import { RECORDING, type Written } from './scenarios.ts';
 
 /** A multiplier for the number of cases, set by `npm run properties`. */
 const TIMES = Number(process.env['ETCDSIM_PROPERTY_TIMES'] ?? 0);
 export const PROPERTY_TIMES = Math.max(TIMES, 1);
-/** CI leaves out the fresh seed, which is the last, so that its result is repeatable. `npm run properties` uses only that one. */
-export const PROPERTY_SEEDS = TIMES > 0 ? [FRESH_SEED] : SEEDS.slice(0, -1);
+/** These properties run whole commands, so they take only the first fixed seed. `npm run properties` uses only the fresh one. */
+export const PROPERTY_SEEDS = TIMES > 0 ? FRESH_SEEDS : [SEEDS[0]!, ...FRESH_SEEDS];
 
 /** Runs commands in a folder of their own. */
 export class Bench {

@@ -5,7 +5,7 @@ import { CHECK_GROUPS, expectToPass } from './checks.ts';
 /* The checks of earlier releases that start real etcd. They have their own file, because the project `servers` selects whole files. */
 
 describe('with real etcd', { tags: 'etcd' }, () => {
-  for (const group of CHECK_GROUPS.filter(({ programs }) => programs.includes('etcd'))) {
-    test(group.title, { tags: group.programs }, () => expectToPass(group));
+  for (const group of CHECK_GROUPS.filter(({ tags }) => tags.includes('etcd'))) {
+    test(group.title, { tags: group.tags }, () => expectToPass(group));
   }
 });

@@ -4,8 +4,8 @@ import { CHECK_GROUPS, expectToPass } from './checks.ts';
 
 /* The checks of earlier releases, except for those that start real etcd (checks-with-etcd.test.ts). */
 
-for (const group of CHECK_GROUPS.filter(({ programs }) => !programs.includes('etcd'))) {
-  test(group.title, { tags: group.programs }, () => expectToPass(group));
+for (const group of CHECK_GROUPS.filter(({ tags }) => !tags.includes('etcd'))) {
+  test(group.title, { tags: group.tags }, () => expectToPass(group));
 }
 
 test('a check with the wrong exit code fails its group, even if a later check passes', { tags: 'bash' }, async () => {

@@ -15,13 +15,14 @@ import { commandsIn, copyOf, ROOT, releasesWith } from './released.ts';
 export interface CheckGroup {
   readonly release: string;
   title: string;
-  /** The tags of the optional programs that the checks need. */
-  readonly programs: string[];
+  /** The optional programs that the checks need, and `slow` unless the group tests the last release or stored data. */
+  readonly tags: string[];
   /** The release's variables and functions, followed by the checks. */
   readonly lines: string[];
 }
 
-const CHECK = /^( *)check (['"])(.+?)\2 \d+ '.*'(?: # needs ([a-z ]+))?$/;
+const CHECK = /^( *)check (['"])(.+?)\2 \d+ '.*'(?: # (stored)?(?:, )?(?:needs ([a-z ]+))?)?$/;
+const LAST_RELEASE = releasesWith('checks.sh').at(-1);
 
 export const CHECK_GROUPS: readonly CheckGroup[] = releasesWith('checks.sh').flatMap(checkGroupsOf);
 
@@ -31,25 +32,27 @@ function checkGroupsOf(release: string): readonly CheckGroup[] {
   const definitions = lines.slice(0, firstCheck);
   const groups: CheckGroup[] = [];
   for (const line of lines.slice(firstCheck)) {
-    const [, indent, , title, needs] = CHECK.exec(line) ?? [];
+    const [, indent, , title, stored, needs] = CHECK.exec(line) ?? [];
     if (title === undefined) throw new Error(`${release}/checks.sh: expected a check, found ${line}`);
-    if (indent === '')
-      groups.push({ release, title: `${release}: ${title}`, programs: ['bash'], lines: [...definitions] });
+    if (indent === '') {
+      const tags = stored !== undefined || release === LAST_RELEASE ? ['bash'] : ['bash', 'slow'];
+      groups.push({ release, title: `${release}: ${title}`, tags, lines: [...definitions] });
+    }
     const group = groups.at(-1)!;
     if (indent !== '') group.title += `; ${title}`;
-    group.programs.push(...(needs?.split(' ') ?? []));
+    group.tags.push(...(needs?.split(' ') ?? []));
     group.lines.push(line);
   }
   return groups;
 }
 
-export async function expectToPass({ release, programs, lines }: CheckGroup): Promise<void> {
+export async function expectToPass({ release, tags, lines }: CheckGroup): Promise<void> {
   const cwd = copyOf(release);
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
   const variables = {
     root: resolve(ROOT),
     release,
-    chromium: programs.includes('chromium') ? pathOf('chromium') : undefined,
+    chromium: tags.includes('chromium') ? pathOf('chromium') : undefined,
   };
   const script = ['source "$root/test/released/preamble.sh"', ...lines].join('\n');
   const { exitCode, stdout, stderr } = await inShell(script, { cwd, variables });

@@ -8,7 +8,7 @@ import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.
 import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.ts';
 import { chosenWindows, readDataSet, samplesOf } from '../../../src/tools/forecast/samples.ts';
 import { measured } from '../../measurements.ts';
-import { FRESH_SEED } from '../../seeds.ts';
+import { LAST_SEED } from '../../seeds.ts';
 
 function setting(name: string): TrainingSetting {
   return TRAINING_SETTINGS.find((each) => each.name === name)!;
@@ -25,7 +25,7 @@ const RECORDED_COLUMNS =
   'etcd_server_heartbeat_send_failures_rate_per_s_5s,etcd_server_slow_apply_rate_per_s_5s,window_clean,window_nonoverlap';
 
 describe('planning a data set', () => {
-  test.each(['1', String(FRESH_SEED)])(
+  test.each(['1', String(LAST_SEED)])(
     'uses every state equally often and keeps delay and load within their ranges (seed %s)',
     (seed) => {
       for (const { name, delayMs, clients, episodesPerSession } of TRAINING_SETTINGS.filter(
