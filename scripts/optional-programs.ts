@@ -82,7 +82,11 @@ export const OPTIONAL_PROGRAMS: Readonly<Record<string, OptionalProgram>> = {
   parallel: { commands: ['parallel'], debian: ['parallel'], isSlow: true },
   powershell: { commands: ['pwsh'], debian: [], isSlow: true },
   prometheus: { commands: ['prometheus', 'promtool'], debian: ['prometheus'] },
-  slurm: { commands: ['slurmctld', 'slurmd', 'sbatch', 'scancel', 'sinfo', 'squeue'], debian: ['slurm-wlm'], isSlow: true },
+  slurm: {
+    commands: ['slurmctld', 'slurmd', 'sbatch', 'scancel', 'sinfo', 'squeue'],
+    debian: ['slurm-wlm'],
+    isSlow: true,
+  },
   strace: { commands: ['strace'], debian: ['strace'], isSlow: true },
   tensorflow: { commands: [], debian: [], find: () => (existsSync(TENSORFLOW) ? TENSORFLOW : undefined), isSlow: true },
   xgboost: { commands: ['xgboost'], debian: ['xgboost'], isSlow: true },

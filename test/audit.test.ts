@@ -32,17 +32,24 @@ test.each([
 describe('every sentence is true', { tags: 'long' }, () => {
   test.each(names(21, 34))(
     'in the verdict on %s',
+    { tags: 'slow' },
     async (name) => void expectTrue(await FAMILIES.verdicts(build, name)),
   );
   test.each(names(1, 3))(
     'in the verdict on the plan %s',
+    { tags: 'slow' },
     async (name) => void expectTrue(await FAMILIES.plans(build, name)),
   );
   test.each(names(5, 9))(
     'in the comparison %s',
+    { tags: 'slow' },
     async (name) => void expectTrue(await FAMILIES.comparisons(build, name)),
   );
-  test.each(names(1, 2))('in the drills of %s', async (name) => void expectTrue(await FAMILIES.drills(build, name)));
+  test.each(names(1, 2))(
+    'in the drills of %s',
+    { tags: 'slow' },
+    async (name) => void expectTrue(await FAMILIES.drills(build, name)),
+  );
 });
 
 test.each([
@@ -51,7 +58,7 @@ test.each([
   'member-restarts,upgrade,region-10ms,region-30ms,region-60ms',
 ])(
   "a plain run of the user's scenario has the outage and the failures of the drills %s",
-  { tags: 'long' },
+  { tags: 'slow' },
   async (failures) => {
     const [scenario] = drawDrills(failures.split(',')[0]!);
     expectTrue(await auditDrills(build, scenario, failures.split(',')));
@@ -76,7 +83,7 @@ describe('verdicts that 2.0.0 got wrong', { tags: 'long' }, () => {
     return expectTrue(auditVerdict(build, lines.join('\n')));
   };
 
-  test('a crash during an outage is blamed only for the rest of it', () => {
+  test('a crash during an outage is blamed only for the rest of it', { tags: 'slow' }, () => {
     const faults = [
       'at: 5s, action: crash, target: leader',
       'at: 11s, action: partition, target: leader, for: 10s, from: clients',
@@ -93,7 +100,7 @@ describe('verdicts that 2.0.0 got wrong', { tags: 'long' }, () => {
     expect(text).toMatch(/crash \(from 17 s on\) caused the outage from 17 to 42 s/);
   });
 
-  test('the only maximum is that of the slowest request', () => {
+  test('the only maximum is that of the slowest request', { tags: 'slow' }, () => {
     const faults = [
       'at: 5s, action: partition, target: leader, for: 10s, from: all',
       'at: 17s, action: power-off, target: leader, for: 5s',
@@ -103,7 +110,7 @@ describe('verdicts that 2.0.0 got wrong', { tags: 'long' }, () => {
     );
   });
 
-  test('traffic that is as slow without the fault is no damage', () => {
+  test('traffic that is as slow without the fault is no damage', { tags: 'slow' }, () => {
     expect(verdict(40, ['at: 5s, action: stop, target: m3, for: 5s'], KUBERNETES, FAR)).not.toContain('took over');
   });
 
@@ -114,7 +121,7 @@ describe('verdicts that 2.0.0 got wrong', { tags: 'long' }, () => {
       'at: 5s, action: egress-delay, target: m3, delay: 4ms, for: 10s',
       'network: { members: { egress: { delay: 1ms } } }',
     ],
-  ])('%s that raises the latency while it acts is not harmless', (_, fault, network) => {
+  ])('%s that raises the latency while it acts is not harmless', { tags: 'slow' }, (_, fault, network) => {
     expect(verdict(42, [fault], PUTS, network)).toMatch(/is not harmless: with it, the mean latency from 5 to /);
   });
 

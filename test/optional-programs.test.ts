@@ -55,7 +55,7 @@ function expected(whenTagged: string): Readonly<Record<string, string>> {
   );
 }
 
-test('a test tagged with a missing program is skipped', async () => {
+test('a test tagged with a missing program is skipped', { tags: 'slow' }, async () => {
   expect(await statusesWith([])).toEqual(expected('skipped'));
 });
 
@@ -74,7 +74,9 @@ test('with -t, the summary lists a skipped test only if its name matches', async
   ]);
 });
 
-test('a test can use an installed program only if it is tagged with that program', { tags: 'bash' }, async () => {
+test('a test can use an installed program only if it is tagged with that program', {
+  tags: ['bash', 'slow'],
+}, async () => {
   const all = Object.values(OPTIONAL_PROGRAMS).flatMap(({ commands }) => commands);
   // The search for a kubelet runs setpriv. No tag lists it, since `verify` uses it too if it is there.
   expect(await statusesWith([...all, 'setpriv'])).toEqual(expected('passed'));

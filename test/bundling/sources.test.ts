@@ -48,7 +48,7 @@ function balancerThatNeedsLibraryIn(folder: string): string {
   return join(project, 'first.mjs');
 }
 
-test('the sources print what the bundle prints', () => {
+test('the sources print what the bundle prints', { tags: 'slow' }, () => {
   expect(outputOf(join(checkout, 'src/program.ts'), 'run', 'hello')).toBe(outputOf(BUNDLE, 'run', 'hello'));
 });
 
@@ -56,7 +56,7 @@ test('the sources do not claim the commit of a build', () => {
   expect(outputOf(join(checkout, 'src/program.ts'), '--version')).toMatch(/^[\d.]+\n$/);
 });
 
-test("a sweep's threads, and a plug-in that imports etcdsim, get the code that is running", () => {
+test("a sweep's threads, and a plug-in that imports etcdsim, get the code that is running", { tags: 'slow' }, () => {
   // With a plug-in, even the shortest runs go to threads.
   const sweep = (program: string, codeFolder: string): string => {
     const options = ['--set', 'workload.count=5', '--replications', '2', '--jobs', '2', '--format', 'csv'];

@@ -154,7 +154,9 @@ describe('the cache across processes', { tags: 'long' }, () => {
     expect([stdout, stderr]).toEqual([(await invoke(...sweep(3), '--no-cache')).stdout, '3 of 3 runs were cached\n']);
   });
 
-  test('stays within its size limit and gives correct results when concurrent sweeps overfill it', async () => {
+  test('stays within its size limit and gives correct results when concurrent sweeps overfill it', {
+    tags: 'slow',
+  }, async () => {
     vi.stubEnv('ETCDSIM_CACHE_SIZE', '32KiB');
     const outcomes = await Promise.all([1, 2, 3].map(() => start(sweep(16)).ended));
     const { stdout } = await invoke(...sweep(16), '--no-cache');

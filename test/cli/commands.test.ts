@@ -101,7 +101,10 @@ describe('run', () => {
 });
 
 test.each([
-  [['check', '--runs', '1000000', '--seed', '1'], /^(no violation in \d+ runs? of .*|no run, so nothing was checked)$/m],
+  [
+    ['check', '--runs', '1000000', '--seed', '1'],
+    /^(no violation in \d+ runs? of .*|no run, so nothing was checked)$/m,
+  ],
   [['check', '--mutant', 'all'], /^mutant /],
   [['atlas', '--replications', '20'], /^members /],
 ])('an interrupted %j prints its partial results and exits with 130', { tags: 'long' }, async (command, shown) => {

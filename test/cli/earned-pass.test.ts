@@ -129,7 +129,9 @@ describe('errors = 0', { tags: 'long' }, () => {
     expect([exitCode, text.includes('faults[1] (add-learner at 2 s) never finished')]).toEqual([1, true]);
   });
 
-  test('passes beside a step that never finishes only if operations_unfinished accepts that step', async () => {
+  test('passes beside a step that never finishes only if operations_unfinished accepts that step', {
+    tags: 'slow',
+  }, async () => {
     const faults = '{ at: 1s, action: crash, target: m3 }, { at: 2s, action: save-snapshot, target: m3 }';
     const judgedWith = (...more: string[]) => run(scenarioWith(['no_writes < 5s', ...more], { faults }));
     const { exitCode, text } = await judgedWith();

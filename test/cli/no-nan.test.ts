@@ -160,6 +160,7 @@ async function tryOut(command: string, draws: Stream): Promise<{ exitCode: numbe
 
 it.each(Object.keys(COMMANDS))(
   '%s prints no NaN, Infinity or undefined for odd scenarios',
+  { tags: 'slow', timeout: TIMES * 900_000 },
   async (command) => {
     const outcomes = [];
     for (const seed of SEEDS) {
@@ -170,7 +171,6 @@ it.each(Object.keys(COMMANDS))(
     // Some options make no sense for some scenarios.
     expect(outcomes.filter(({ exitCode }) => exitCode !== EXIT.badInput)).not.toEqual([]);
   },
-  TIMES * 900_000,
 );
 
 it('the output scanner detects NaN and similar values, but allows JSON null and +Inf buckets', () => {

@@ -134,7 +134,7 @@ test('plug-ins with the same file name, and files of another module type, are co
   expect(filesIn('again')).toEqual(filesIn('r'));
 });
 
-test('merge carries the copies along', async () => {
+test('merge carries the copies along', { tags: 'slow' }, async () => {
   const { succeed, filesIn } = workplace(PROJECT);
   for (const shard of [1, 2]) await succeed(`${SWEEP} --shard ${shard}/2 --out ../parts/${shard}`, 'own');
   await succeed(`${SWEEP} --out ../whole`, 'own');
@@ -145,6 +145,7 @@ test('merge carries the copies along', async () => {
 
 test.each(['.', 'src', 'plug-in-copies'])(
   'with --out ., originals in %s are never adopted, moved or deleted',
+  { tags: 'slow' },
   async (folder) => {
     const own = { 'mine.js': balancerImporting('./first.js'), 'first.js': FIRST, 'package.json': '{"type":"module"}' };
     const originals = Object.entries(own).map(([name, text]) => [join(folder, name).replaceAll('\\', '/'), text]);

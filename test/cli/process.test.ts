@@ -9,7 +9,7 @@ import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.ts';
 
 test.runIf(IS_POSIX)(
   'an interrupted sweep saves its finished runs, and --resume completes it',
-  { tags: 'long' },
+  { tags: 'slow' },
   async () => {
     const out = join(emptyFolder(), 'sweep');
     const journal = join(out, 'cells.jsonl');

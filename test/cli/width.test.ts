@@ -107,7 +107,7 @@ describe('the output fits in 80 columns', () => {
     expect(tooWide(stdout + stderr)).toEqual([]);
   });
 
-  test.each(COMMANDS)('%s', async (line) => {
+  test.each(COMMANDS)('%s', { tags: 'slow' }, async (line) => {
     const args = line.split(' ').map((word) => word.replaceAll('\u00a0', ' '));
     const { exitCode, stdout, stderr } = await invokeBuilt(args, { cwd });
     expect(exitCode, stderr).toBe(/^(lint|verify)/.test(line) ? 2 : /^replay|^run.*--expect/.test(line) ? 1 : 0);

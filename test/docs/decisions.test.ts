@@ -43,6 +43,7 @@ test('docs/guides/design.md has six commands', () => {
 
 test.each(COMMANDS.map((line, i) => [line, ...EXPECTED[i]!] as const))(
   "the design guide's command prints the expected conclusion: %s",
+  { tags: 'slow' },
   async (line, smaller, conclusion) => {
     const { exitCode, stdout, stderr } = await typed(`${line} ${smaller}`, emptyFolder());
     expect(exitCode, stderr).toBe(0);

@@ -71,7 +71,7 @@ describe('the example invariants', () => {
     expect(examplesOf('invariant').sort()).toEqual(Object.keys(BUGS));
   });
 
-  test.each(Object.keys(BUGS))('%s passes on unchanged etcd', async (name) => {
+  test.each(Object.keys(BUGS))('%s passes on unchanged etcd', { tags: 'slow' }, async (name) => {
     const { exitCode, stdout } = await typed(`etcdsim check --invariant ./${name} ${SHORT_SEARCH}`, projectWith(name));
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('no violation')]);
   });
@@ -106,15 +106,19 @@ describe('the example variants', () => {
     ).toEqual(Object.keys(SAFE_WITH));
   });
 
-  test.each(Object.entries(SAFE_WITH))('%s passes a search with the arguments %j', async (name, conditions) => {
-    const project = projectWith(name);
-    writeFileSync(join(project, 'without-drift.yaml'), WITHOUT_DRIFT);
-    const { exitCode, stdout, stderr } = await typed(
-      `etcdsim check ${conditions} --variant ./${name} ${SHORT_SEARCH}`,
-      project,
-    );
-    expect([exitCode, stdout], stderr).toEqual([0, expect.stringContaining('no violation')]);
-  });
+  test.each(Object.entries(SAFE_WITH))(
+    '%s passes a search with the arguments %j',
+    { tags: 'slow' },
+    async (name, conditions) => {
+      const project = projectWith(name);
+      writeFileSync(join(project, 'without-drift.yaml'), WITHOUT_DRIFT);
+      const { exitCode, stdout, stderr } = await typed(
+        `etcdsim check ${conditions} --variant ./${name} ${SHORT_SEARCH}`,
+        project,
+      );
+      expect([exitCode, stdout], stderr).toEqual([0, expect.stringContaining('no violation')]);
+    },
+  );
 });
 
 test("the tutorial's assertion fails, as the page says, and passes without the crash", async () => {
@@ -128,7 +132,7 @@ test("the tutorial's assertion fails, as the page says, and passes without the c
   expect(await typed(`${command} --set faults=[]`, folder)).toMatchObject({ exitCode: 0 });
 });
 
-test('the assertions of the example for CI fail if the configuration gets worse', async () => {
+test('the assertions of the example for CI fail if the configuration gets worse', { tags: 'slow' }, async () => {
   const run = await typed('etcdsim run examples/ci/cluster.yaml --set delay=50ms', '.');
   expect(run).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('failed: put_latency_p99') });
   const slowElections = '--failures leader-dies --set cluster.raft.election-timeout=5s --replications 2 --jobs 1';

@@ -21,7 +21,7 @@ async function isEtcdOld(): Promise<boolean> {
 
 // The commands for the Raft library are run by test/tools/check/real-raft.test.ts.
 test('the commands of "What etcdsim found in etcd" reproduce their bugs on real members', {
-  tags: 'etcd',
+  tags: ['etcd', 'slow'],
 }, async () => {
   expect(COMMANDS).toHaveLength(14);
   const isOld = await isEtcdOld();

@@ -27,7 +27,7 @@ describe('a run that fills the heap', () => {
     ['in a sweep with two jobs', [MAIN, 'sweep', '--jobs', '2', '--replications', '2']],
     ['in a sweep with a well-behaved plug-in', [MAIN, ...WITH_PLUG_IN]],
     ["with a well-behaved plug-in while V8's compiler is behind", [LATE_COMPILER, MAIN, ...WITH_PLUG_IN]],
-  ])('prints advice and exits with 2 %s', (_, args) => {
+  ])('prints advice and exits with 2 %s', { tags: 'slow' }, (_, args) => {
     const { status, stdout, stderr } = withSmallHeap(...args, 'flood.yaml');
     expect([status, stdout], stderr).toEqual([2, '']);
     expect(stderr).toMatch(/^error: out of memory: .* 80 MB[\s\S]*rate[\s\S]*compact/m);
@@ -38,7 +38,7 @@ describe('a run that fills the heap', () => {
     ['', [], ''],
     [" while V8's compiler is behind, as on a busy machine", [LATE_COMPILER], ''],
     [' while the caller holds on to the error', [], 'globalThis.held = error;'],
-  ])('throws OutOfMemory in the library, and a later run succeeds%s', (_, flags, keep) => {
+  ])('throws OutOfMemory in the library, and a later run succeeds%s', { tags: 'slow' }, (_, flags, keep) => {
     const { status, stdout, stderr } = withSmallHeap(
       ...flags,
       '--eval',
@@ -62,7 +62,7 @@ test('the memory check ignores garbage, so a run succeeds even if the caller hol
   expect([status, stdout], stderr).toEqual([0, '0 50\n']);
 });
 
-test('check --history prints advice and exits with 2 if the history fills the heap', () => {
+test('check --history prints advice and exits with 2 if the history fills the heap', { tags: 'slow' }, () => {
   const history = join(emptyFolder(), 'history.log');
   const write = (i: number) =>
     ['invoke', 'ok'].map((type) => `INFO  jepsen.util - 0\t:${type}\t:write\t${i}\n`).join('');

@@ -152,7 +152,7 @@ describe.each(Object.keys(USES))('%s', (name) => {
     expect(stderr).not.toContain('skipped: the invariant');
   });
 
-  test.each(applicable)('does not silently ignore a failing %s %s', async (kind, place) => {
+  test.each(applicable)('does not silently ignore a failing %s %s', { tags: 'slow' }, async (kind, place) => {
     const { number, check, file, set = {}, vary = {}, flag } = placed(kind, place);
     const scenario = [
       fileWith('false.yaml', { ...BASE, ...file }),

@@ -134,9 +134,13 @@ test('the subjects cover every built-in workload', () => {
 describe.each(Object.entries(SUBJECTS))('the workload "%s"', (_, subject) => {
   const ladders = subject.ladders ?? Object.keys(LADDERS);
 
-  test.each(ladders)('passes no bound in silence that it fails on a milder rung of "%s"', async (ladder) => {
-    expect(await violationsAmong(inversionsOf(subject, LADDERS[ladder]!))).toEqual([]);
-  });
+  test.each(ladders)(
+    'passes no bound in silence that it fails on a milder rung of "%s"',
+    { tags: 'slow' },
+    async (ladder) => {
+      expect(await violationsAmong(inversionsOf(subject, LADDERS[ladder]!))).toEqual([]);
+    },
+  );
 
   test('reports 0 on the healthy rung for every count of harm that a worse rung reports', () => {
     const healthy = metricsOf(subject, HEALTHY);

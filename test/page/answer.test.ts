@@ -9,7 +9,9 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('adds a range and an alternative from background runs, without shifting the layout', async () => {
+  test('adds a range and an alternative from background runs, without shifting the layout', {
+    tags: 'slow',
+  }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     const below = page.getByRole('list', { name: 'What happens' });
     const before = await below.boundingBox();
@@ -20,7 +22,7 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('explains the slowest request, and plays it in the cluster view', async () => {
+  test('explains the slowest request, and plays it in the cluster view', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     await page.getByRole('button', { name: 'why?', exact: true }).click();
     const dialog = page.getByRole('dialog', { name: 'A write through m3 failed after 7 s.' });
@@ -46,7 +48,7 @@ describe("the playground's summary", { tags: 'chromium' }, () => {
     expect(Math.min(...widths)).toBeGreaterThanOrEqual(0);
   });
 
-  test('explains why the leader changed', async () => {
+  test('explains why the leader changed', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     const why = page.getByRole('button', { name: 'Why does m2 lead?' });
     // The run opens before the leader is killed.

@@ -34,7 +34,7 @@ describe('the animated cluster view', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('can be played, paused and stepped in both directions with the keyboard', async () => {
+  test('can be played, paused and stepped in both directions with the keyboard', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser);
     const begin = await nowOf(page);
     await page.keyboard.press('Space');
@@ -58,7 +58,7 @@ describe('the animated cluster view', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('lets the user kill the leader with a click, which causes an election', async () => {
+  test('lets the user kill the leader with a click, which causes an election', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser);
     await page.keyboard.press('End');
     const end = await nowOf(page);
@@ -94,8 +94,11 @@ describe('the animated cluster view', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test.each([5, 7, 9])('draws the circles, labels and logs of %i members without overlap', async (members) => {
-    const scenario = `name: crowd
+  test.each([5, 7, 9])(
+    'draws the circles, labels and logs of %i members without overlap',
+    { tags: 'slow' },
+    async (members) => {
+      const scenario = `name: crowd
 cluster: { members: ${members}, leader: m1 }
 workload: { kind: open-loop, operations: put, rate: 5/s }
 stop: { after: 6s }
@@ -103,21 +106,22 @@ faults:
   - { at: 1s, action: partition, target: m${members - 1} }
   - { at: 3s, action: crash, target: m${members} }
 `;
-    const { page } = await open(browser, { hash: await linkTo(scenario, 5), reducedMotion: 'reduce' });
-    for (const viewport of [
-      { width: 1280, height: 720 },
-      { width: 1024, height: 768 },
-      { width: 390, height: 844 },
-    ]) {
-      await page.setViewportSize(viewport);
-      await page.waitForFunction(
-        `(({ viewBox, clientWidth }) => Math.abs(viewBox.baseVal.width - clientWidth) <= 1)(document.querySelector('[data-stage]'))`,
-      );
-      expect([viewport.width, await page.evaluate(OVERLAPS)]).toEqual([viewport.width, []]);
-    }
-  });
+      const { page } = await open(browser, { hash: await linkTo(scenario, 5), reducedMotion: 'reduce' });
+      for (const viewport of [
+        { width: 1280, height: 720 },
+        { width: 1024, height: 768 },
+        { width: 390, height: 844 },
+      ]) {
+        await page.setViewportSize(viewport);
+        await page.waitForFunction(
+          `(({ viewBox, clientWidth }) => Math.abs(viewBox.baseVal.width - clientWidth) <= 1)(document.querySelector('[data-stage]'))`,
+        );
+        expect([viewport.width, await page.evaluate(OVERLAPS)]).toEqual([viewport.width, []]);
+      }
+    },
+  );
 
-  test('shows the message timeline without serious accessibility violations', async () => {
+  test('shows the message timeline without serious accessibility violations', { tags: 'slow' }, async () => {
     const { page } = await open(browser);
     await page.getByRole('button', { name: 'Its messages' }).press('Enter');
     await page.keyboard.press('Shift+ArrowRight');

@@ -67,7 +67,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('say that pick leader starts the opening scenario sooner, as 30 runs do', async () => {
+  test('say that pick leader starts the opening scenario sooner, as 30 runs do', { tags: 'slow' }, async () => {
     const ratio = meanOf(OPENING.replace('round-robin', 'pick-leader'), 'total') / meanOf(OPENING, 'total');
     expect(ratio).toBeLessThan(0.95);
     const { page, troubles } = await open(browser, { reducedMotion: 'reduce' });
@@ -80,7 +80,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
   test.for([
     { name: 'distance', answer: /costs (\d+) s/ },
     { name: 'leader-only', answer: /saves (\d+) s/ },
-  ])('to the question $name are within 10 % of the mean of 30 pairs', async ({ name, answer }) => {
+  ])('to the question $name are within 10 % of the mean of 30 pairs', { tags: 'slow' }, async ({ name, answer }) => {
     const { scenario, pinned } = QUESTIONS.find((question) => question.name === name)!;
     const { page } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
     await page.locator('.range', { hasText: 'pairs' }).waitFor(UNTIL_DONE);
@@ -89,7 +89,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     expect(Math.abs((name === 'distance' ? said : -said) / difference - 1)).toBeLessThan(0.1);
   });
 
-  test('call an alternative undecided rather than equal, and run more pairs on request', async () => {
+  test('call an alternative undecided rather than equal, and run more pairs on request', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: await linkTo(noisy('round-robin')) });
     expect(await alternativeOn(page)).toMatch(/5 pairs, no significant difference/);
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
@@ -97,7 +97,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('call a comparison undecided rather than equal, and run more pairs on request', async () => {
+  test('call a comparison undecided rather than equal, and run more pairs on request', { tags: 'slow' }, async () => {
     const run = { text: noisy('pick-leader'), pinned: noisy('round-robin'), atS: 0, version: '0.0.1' };
     const { page, troubles } = await open(browser, { hash: `#/run/${await packRun(run)}` });
     await page.locator('.range', { hasText: /5\spairs/ }).waitFor();
@@ -119,13 +119,13 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     expect(await page.locator('.answer strong').textContent()).toBe('Comparing…');
   });
 
-  test('call a significant difference of microseconds not material', async () => {
+  test('call a significant difference of microseconds not material', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: '#/ask/balancers-stacked', reducedMotion: 'reduce' });
     await page.locator('.range', { hasText: 'pairs' }).waitFor();
     expect(await page.locator('.answer strong').textContent()).toMatch(/^No (material|significant) difference/);
   });
 
-  test('offer more pairs for an undecided comparison in an embed', async () => {
+  test('offer more pairs for an undecided comparison in an embed', { tags: 'slow' }, async () => {
     const run = { text: noisy('pick-leader'), pinned: noisy('round-robin'), atS: 0, version: '0.0.1' };
     const packed = await packRun(run);
     for (const shows of ['requests', 'cluster']) {
@@ -138,7 +138,9 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     }
   });
 
-  test('say that more pairs need valid YAML, and offer them again when the error is gone', async () => {
+  test('say that more pairs need valid YAML, and offer them again when the error is gone', {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { hash: await linkTo(noisy('round-robin')) });
     await alternativeOn(page);
     await page.getByRole('button', { name: 'YAML', exact: true }).click();
@@ -150,30 +152,36 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Run 20 pairs' }).waitFor();
   });
 
-  test('say why the offered pairs gave no result', async () => {
+  test('say why the offered pairs gave no result', { tags: 'slow' }, async () => {
     // One of the later runs ends before any write has succeeded, so it has no write latency.
     const { page } = await open(browser, { hash: await linkTo(`${noisy('round-robin')}stop: { after: 50ms }\n`) });
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
     expect(await alternativeOn(page)).toMatch(/no significant difference\)\. A further run .* no exact value/);
   });
 
-  test.for(QUESTIONS)('in the default sweep of $name are not contradicted by 30 runs', async ({ name }) => {
-    const { page, troubles } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
-    await page.getByRole('button', { name: 'Sweep', exact: true }).click();
-    const first = await sweepResults(page);
-    await page.getByLabel('Runs each').fill(String(ORACLE_RUNS));
-    const oracle = await sweepResults(page);
-    expect([first.length, oracle.length]).toEqual([5, 5]);
-    for (const [row, result] of first.entries()) {
-      const [claim, truth] = [claimOf(result), claimOf(oracle[row]!)];
-      if (claim !== undefined && truth !== undefined) expect(claim, `row ${row}`).toBe(truth);
-    }
-    // The crash splits the runs into groups, so a sweep with few runs misses the winner.
-    if (name === 'leader-dies') expect(first.map(claimOf)).toEqual(oracle.map(claimOf));
-    expect(troubles).toEqual([]);
-  });
+  test.for(QUESTIONS)(
+    'in the default sweep of $name are not contradicted by 30 runs',
+    { tags: 'slow' },
+    async ({ name }) => {
+      const { page, troubles } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
+      await page.getByRole('button', { name: 'Sweep', exact: true }).click();
+      const first = await sweepResults(page);
+      await page.getByLabel('Runs each').fill(String(ORACLE_RUNS));
+      const oracle = await sweepResults(page);
+      expect([first.length, oracle.length]).toEqual([5, 5]);
+      for (const [row, result] of first.entries()) {
+        const [claim, truth] = [claimOf(result), claimOf(oracle[row]!)];
+        if (claim !== undefined && truth !== undefined) expect(claim, `row ${row}`).toBe(truth);
+      }
+      // The crash splits the runs into groups, so a sweep with few runs misses the winner.
+      if (name === 'leader-dies') expect(first.map(claimOf)).toEqual(oracle.map(claimOf));
+      expect(troubles).toEqual([]);
+    },
+  );
 
-  test('in a sweep say plainly that a run ended before its fault, and offer more runs where they are undecided', async () => {
+  test('in a sweep say plainly that a run ended before its fault, and offer more runs where they are undecided', {
+    tags: 'slow',
+  }, async () => {
     const text = `${noisy('round-robin')}faults: [{ at: 100s, action: crash, target: m2 }]\n`;
     const { page } = await open(browser, { hash: await linkTo(text) });
     await page.getByRole('button', { name: 'Sweep', exact: true }).click();
@@ -189,7 +197,7 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
     await page.getByText('200 of 200 runs').waitFor();
   });
 
-  test('about a hung leader give the time without writes', async () => {
+  test('about a hung leader give the time without writes', { tags: 'slow' }, async () => {
     const text = OPENING.replace('action: crash, target: leader', 'action: pause, target: leader, for: 10s');
     const noWrites = plain(durationText(1e6 * recorded(text).result.metrics['no_writes']!.value));
     const { page } = await open(browser, { hash: await linkTo(text), reducedMotion: 'reduce' });

@@ -37,7 +37,7 @@ describe('the first screen', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('"More" stays on the same line as the first question', async () => {
+  test('"More" stays on the same line as the first question', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { isStalled: true });
     for (let width = 880; width <= 1440; width += 40) {
       await page.setViewportSize({ width, height: 720 });
@@ -46,7 +46,9 @@ describe('the first screen', { tags: 'chromium' }, () => {
     }
   });
 
-  test("on a phone, the cluster is visible without scrolling, and a fault's × is aligned with its text", async () => {
+  test("on a phone, the cluster is visible without scrolling, and a fault's × is aligned with its text", {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { viewport: PHONE, isMobile: true, hasTouch: true });
     expect((await boxOf(page.getByRole('button', { name: /^m1:/ }))).bottom).toBeLessThan(PHONE.height);
     const word = await boxOf(page.getByRole('button', { name: 'crashes' }));
@@ -54,7 +56,7 @@ describe('the first screen', { tags: 'chromium' }, () => {
     expect(Math.abs(removal.top + removal.bottom - word.top - word.bottom) / 2).toBeLessThan(4);
   });
 
-  test('an embed labels its shaded bands and its slowest request', async () => {
+  test('an embed labels its shaded bands and its slowest request', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: '#/embed/requests/leader-dies', viewport: PHONE });
     const names = await page.getByRole('list', { name: 'legend' }).getByRole('listitem').allInnerTexts();
     expect(names).toEqual(['fault active', 'no leader']);

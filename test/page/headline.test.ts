@@ -16,7 +16,7 @@ function ask(name: string, settings: Readonly<Record<string, string>> = {}) {
 }
 
 describe("the playground's headline", () => {
-  test('answers the selected question', () => {
+  test('answers the selected question', { tags: 'slow' }, () => {
     const dies = ask('leader-dies');
     expect(dies.headline.answer).toMatch(new RegExp(`^m[23] takes over after ${dies.newLeader}\\.$`));
     expect(ask('distance').headline).toMatchObject({

@@ -29,7 +29,7 @@ describe('the licences dialog', { tags: 'chromium' }, () => {
     expect(await dialog.isVisible()).toBe(false);
   }
 
-  test('opens from the playground, fits a phone and has no accessibility violations', async () => {
+  test('opens from the playground, fits a phone and has no accessibility violations', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN, viewport: { width: 390, height: 844 } });
     await expectReachable(page, async () => {
       expect(await page.locator('#licences').evaluate((each) => each.scrollWidth - each.clientWidth)).toBe(0);
@@ -40,7 +40,7 @@ describe('the licences dialog', { tags: 'chromium' }, () => {
     });
   });
 
-  test('opens from an embed', async () => {
+  test('opens from an embed', { tags: 'slow' }, async () => {
     await expectReachable((await open(browser, { hash: '#/embed/requests/leader-dies' })).page);
   });
 
@@ -54,7 +54,7 @@ describe('the licences dialog', { tags: 'chromium' }, () => {
     await expectReachable(page);
   });
 
-  test('opens from a report that was saved in the playground', async () => {
+  test('opens from a report that was saved in the playground', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'Share' }).click();
     const download = page.waitForEvent('download');

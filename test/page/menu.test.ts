@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /* Goes through every question of the playground, and holds what the page says against the run's metrics and events. */
 
 import { readFileSync } from 'node:fs';

@@ -53,7 +53,7 @@ describe("a request's dialog", { tags: 'chromium' }, () => {
     expect(await page.locator('dialog[open]').count()).toBe(0);
   });
 
-  test('opens from both charts of a comparison', async () => {
+  test('opens from both charts of a comparison', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'whatever I change next' }).click();
@@ -70,7 +70,7 @@ describe("a request's dialog", { tags: 'chromium' }, () => {
     expect([titles.size, troubles]).toEqual([2, []]);
   });
 
-  test('leads to the messages of a slow request, from its first to its last', async () => {
+  test('leads to the messages of a slow request, from its first to its last', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).click();
     await page.getByRole('button', { name: 'See its messages' }).click();

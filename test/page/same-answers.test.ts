@@ -37,7 +37,9 @@ describe('in Chromium', { tags: 'chromium' }, () => {
     return (await open(browser, { file })).page;
   }
 
-  test("a comparison gives the sweep's mean difference and interval, and names both sides", async () => {
+  test("a comparison gives the sweep's mean difference and interval, and names both sides", {
+    tags: 'slow',
+  }, async () => {
     const [text, pinned] = ['pick-leader', 'round-robin'].map(
       (name) => `${WRITES}client: { balancer: ${name} }\nfaults: [{ at: 1s, action: crash, target: m2 }]\n`,
     ) as [string, string];
@@ -59,20 +61,20 @@ describe('in Chromium', { tags: 'chromium' }, () => {
     expect(stdout).toContain(/^\S+ ± \S+/.exec(await textOf(page, '.range'))![0]);
   });
 
-  test("the opening page's slowest request stands beside the leader's fault", async () => {
+  test("the opening page's slowest request stands beside the leader's fault", { tags: 'slow' }, async () => {
     const { page } = await open(browser, { reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
     await expectText(page, 'dialog table').toMatch(/m\d knew no leader.*Faults in force meanwhile.*m1's /);
   });
 
-  test('a write that was passed to a dead leader was not executed', async () => {
+  test('a write that was passed to a dead leader was not executed', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
     await expectText(page, 'dialog tbody').toMatch(/the proposal from m\d to m1 was lost/);
     expect(await textOf(page, 'dialog tbody')).not.toContain('executed');
   });
 
-  test('a write that a fault slows for most of the run is not normal', async () => {
+  test('a write that a fault slows for most of the run is not normal', { tags: 'slow' }, async () => {
     const delay = 'faults: [{ at: 200ms, action: egress-delay, target: m1, delay: 200ms }]\n';
     const { page } = await open(browser, { hash: await linkTo(WRITES + delay), reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'why?', exact: true }).first().click();
@@ -80,7 +82,7 @@ describe('in Chromium', { tags: 'chromium' }, () => {
     expect(await textOf(page, 'dialog')).not.toContain('That is normal');
   });
 
-  test('the upgrade runs to its end, and its maximum is no set-up request', async () => {
+  test('the upgrade runs to its end, and its maximum is no set-up request', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: '#/ask/etcd-upgrade' });
     expect(await textOf(page, '.verdict')).not.toContain('faults[0]');
     const label = await page.getByRole('slider', { name: /^Latency of requests to etcd/ }).getAttribute('aria-label');
@@ -88,7 +90,9 @@ describe('in Chromium', { tags: 'chromium' }, () => {
     expect(await textOf(page, 'dl')).toContain(`slowest etcd request ${max}`);
   });
 
-  test('under Kubernetes, the charts and the time bar count the API calls of the verdict', async () => {
+  test('under Kubernetes, the charts and the time bar count the API calls of the verdict', {
+    tags: 'slow',
+  }, async () => {
     const text = `name: k\nworkload: { kind: kubernetes, nodes: 30 }\nclient: { request-timeout: 3s }\nstop: { after: 25s }
 faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: crash, target: m2, for: 15s }]\n`;
     const { page } = await open(browser, { hash: await linkTo(text) });
@@ -99,14 +103,18 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     );
   });
 
-  test('the menu has no question about an idle cluster, and opens a comparison if one is asked for', async () => {
+  test('the menu has no question about an idle cluster, and opens a comparison if one is asked for', {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { hash: '#/ask/balancers-hedging' });
     expect(await page.locator('nav.questions').textContent()).not.toMatch(/1000\sclients|is idle/);
     expect(await textOf(page, '.question')).toContain('Do hedged reads help');
     expect(await textOf(page, '.reason')).toContain('client.hedging');
   });
 
-  test("a mean in a sweep's report opens a run that is labelled as one, and without the last run's panels", async () => {
+  test("a mean in a sweep's report opens a run that is labelled as one, and without the last run's panels", {
+    tags: 'slow',
+  }, async () => {
     const page = await reportOf('sweep', 'hello', '--set', 'count=5', '--vary', 'members=3,5', '--replications', '2');
     await page.locator('#report table a').first().click();
     await expectText(page, 'main').toContain('This is a single run');
@@ -117,7 +125,7 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     expect(await sweepOf(page).count()).toBe(0);
   });
 
-  test('a sweep that was opened before the first answer survives a reload', async () => {
+  test('a sweep that was opened before the first answer survives a reload', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN, isStalled: true });
     await press(page, 'Sweep');
     await sweepOf(page).getByLabel('Points').fill('7');
@@ -133,7 +141,9 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     await expectText(page, SWEEP).toContain('This sweep has 320 runs, too many to start by itself.');
   });
 
-  test('a sweep with an invalid field survives a reload and Back, in the playground and in a report', async () => {
+  test('a sweep with an invalid field survives a reload and Back, in the playground and in a report', {
+    tags: 'slow',
+  }, async () => {
     const pages = [(await open(browser, { hash: SMALL_RUN })).page, await reportOf('run', 'hello', '--set', 'count=5')];
     for (const page of pages) {
       await press(page, 'Sweep');
@@ -146,7 +156,9 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     }
   });
 
-  test('after a reload, a fault still raises the default number of runs, and 0 needs no unit', async () => {
+  test('after a reload, a fault still raises the default number of runs, and 0 needs no unit', {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { hash: await linkTo(WRITES) });
     await press(page, 'Sweep');
     await sweepOf(page).getByLabel('From').fill('0');
@@ -160,7 +172,7 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     await expect.poll(() => sweepOf(page).getByLabel('Runs each').inputValue()).toBe('20');
   });
 
-  test('without scripts, a saved sweep shows the sweep', async () => {
+  test('without scripts, a saved sweep shows the sweep', { tags: 'slow' }, async () => {
     const sweep = { ...BLANK_FORM, path: 'workload.count', from: '5', to: '9', points: 2, replications: 2 };
     const { page } = await open(browser, {
       hash: `#/run/${await packRun({ text: WRITES, atS: 0, version: '0', sweep })}`,
@@ -179,12 +191,14 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     expect(await textOf(saved.page, '#report .answer strong')).toBe(answer);
   });
 
-  test('the report of a run shows its metrics with scripts too', async () => {
+  test('the report of a run shows its metrics with scripts too', { tags: 'slow' }, async () => {
     const page = await reportOf('run', 'hello', '--set', 'count=5');
     expect(await page.getByRole('table', { name: 'Metrics' }).innerText()).toMatch(/latency/i);
   });
 
-  test("a counterexample of the Raft core names who erred, and shows steps' times, terms and no API server", async () => {
+  test("a counterexample of the Raft core names who erred, and shows steps' times, terms and no API server", {
+    tags: 'slow',
+  }, async () => {
     const page = await reportOf('check', '--mutant', 'commits-older-terms', '--seed', '1', '--out', emptyFolder());
     expect(await textOf(page, '.violation .answer')).toMatch(/m\d makes a mistake at \d+ ms: it commits index/);
     expect(await textOf(page, '[aria-label="What happens"] time')).toMatch(/^(\d+ ms ?)+$/);
@@ -192,7 +206,7 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     expect(await page.locator('[data-stage] .client').count()).toBe(0);
   });
 
-  test('Tab leaves a number that was typed', async () => {
+  test('Tab leaves a number that was typed', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     const delay = page.getByRole('spinbutton', { name: /egress delay/ });
     await delay.press('Enter');
@@ -202,7 +216,7 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     expect(await delay.evaluate((element) => element.matches(':focus'))).toBe(false);
   });
 
-  test("undo in the editor does not bring back another question's text", async () => {
+  test("undo in the editor does not bring back another question's text", { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await press(page, 'YAML');
     await page.getByRole('link', { name: 'How long does an election take?' }).first().click();

@@ -81,7 +81,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('an embed works in a sandboxed iframe, and explains errors in its URL', async () => {
+  test('an embed works in a sandboxed iframe, and explains errors in its URL', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     await page.getByRole('button', { name: 'Share' }).click();
     await page.getByText('Embed in a wiki').click();
@@ -113,7 +113,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('returning to an earlier setting reuses its twenty cached runs', async () => {
+  test('returning to an earlier setting reuses its twenty cached runs', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     const range = page.getByText(/in twenty runs$/);
     const first = await range.textContent();

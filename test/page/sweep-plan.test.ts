@@ -71,7 +71,7 @@ describe('every setting in the sweep form has a valid suggested range', { tags: 
   // every scenario, which takes minutes.
   const checked = new Set<string>();
 
-  test.for(scenarios)('in $name', ({ text }) => {
+  test.for(scenarios)('in $name', { tags: 'slow' }, ({ text }) => {
     const scenario = scenarioOf(text);
     const settings = new SweepSettings(scenario.data);
     const useful = settings.useful().map(({ path }) => path);

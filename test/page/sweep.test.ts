@@ -102,6 +102,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     { baseline: '5', metric: 'Throughput', title: 'Throughput, compared with members = 5' },
   ])(
     'can be shared as a link that shows the same table as the CLI (baseline $baseline)',
+    { tags: 'slow' },
     async ({ baseline, metric, title }) => {
       const { page, troubles, press, card } = await opened(1280);
       const choose = (name: string, label: string) =>
@@ -129,7 +130,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     },
   );
 
-  test('is restored from the URL or a saved report, and closed by the back button', async () => {
+  test('is restored from the URL or a saved report, and closed by the back button', { tags: 'slow' }, async () => {
     const { page, troubles, press, card } = await opened(900);
     await card.getByLabel('Points').fill('2');
     await card.getByLabel('Runs each').fill('1');
@@ -154,7 +155,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect([...troubles, ...report.troubles]).toEqual([]);
   });
 
-  test('comes back with its results when it was closed and the user goes back', async () => {
+  test('comes back with its results when it was closed and the user goes back', { tags: 'slow' }, async () => {
     const { page, press, card } = await opened(1280);
     await card.getByLabel('Points').fill('2');
     await card.getByLabel('Runs each').fill('1');
@@ -178,7 +179,9 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await tableOf(page)).toEqual(table);
   });
 
-  test('is saved with its results, which the file shows without simulating the sweep again', async () => {
+  test('is saved with its results, which the file shows without simulating the sweep again', {
+    tags: 'slow',
+  }, async () => {
     const { page, press, card } = await opened(1280);
     await card.getByLabel('Points').fill('2');
     await card.getByLabel('Runs each').fill('2');
@@ -191,7 +194,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await tableOf(page)).toEqual(table);
   });
 
-  test('preselects the election time as the metric for the election question', async () => {
+  test('preselects the election time as the metric for the election question', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Sweep' }).click();
     const chosen = cardOf(page).getByRole('combobox', { name: 'Metric' }).locator(':checked');
@@ -199,13 +202,17 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await commandOf(page)).toContain('--metrics after_fault_new_leader');
   });
 
-  test('compares two balancers by the start-up time, although the headline is about an election', async () => {
+  test('compares two balancers by the start-up time, although the headline is about an election', {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { hash: '#/ask/leader-dies', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Sweep' }).click();
     expect(await commandOf(page)).toContain('--metrics total');
   });
 
-  test('shows its chart above the form on a phone, and lists all metrics only on request', async () => {
+  test('shows its chart above the form on a phone, and lists all metrics only on request', {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { hash: await linkWith({}), viewport: { width: 390, height: 844 } });
     const card = cardOf(page);
     const [chart, form] = [await card.locator('figure').boundingBox(), await card.locator('form').boundingBox()];
@@ -216,7 +223,9 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await options.count()).toBeGreaterThan(30);
   });
 
-  test('reports errors in a link as plain text, and does not auto-start if it is large or an exercise', async () => {
+  test('reports errors in a link as plain text, and does not auto-start if it is large or an exercise', {
+    tags: 'slow',
+  }, async () => {
     const markup = '<img src=x onerror=alert(1)>';
     const { page, troubles } = await open(browser, { hash: await linkWith({ path: markup }) });
     const follow = (hash: string) => page.evaluate(`location.hash = '${hash}'`);
@@ -244,7 +253,9 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('the balancer question shows Play within 1280x800, and the forwarding time of both start-ups', async () => {
+  test('the balancer question shows Play within 1280x800, and the forwarding time of both start-ups', {
+    tags: 'slow',
+  }, async () => {
     const viewport = { width: 1280, height: 800 };
     const { page } = await open(browser, { hash: '#/ask/leader-only', viewport, reducedMotion: 'reduce' });
     const { y, height } = (await page.getByRole('button', { name: 'Play', exact: true }).boundingBox())!;
@@ -258,7 +269,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(pickLeaderS).toBeLessThan(1);
   });
 
-  test('warns if a member that differs from the others was never the leader', async () => {
+  test('warns if a member that differs from the others was never the leader', { tags: 'slow' }, async () => {
     const text = `${TEXT}network: { hosts: { m1: { egress: { delay: 20ms } } } }`;
     const { page, troubles } = await open(browser, { hash: await linkWith({}, { text }) });
     await cardOf(page).getByRole('table').first().waitFor();
@@ -276,7 +287,9 @@ workload: { kind: open-loop, operations: put, rate: 100/s, count: 200 }`;
     expect(troubles).toEqual([]);
   });
 
-  test('can vary a setting found by search, and clears its results when the form changes', async () => {
+  test('can vary a setting found by search, and clears its results when the form changes', {
+    tags: 'slow',
+  }, async () => {
     const { page, troubles, press, card } = await opened(360);
     await press('Search');
     await card.getByRole('searchbox').fill('workload count');

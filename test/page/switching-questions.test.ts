@@ -58,13 +58,13 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     await currentAnswerOf(page).waitFor();
   }
 
-  test('states no result between the old answer and the new one', async () => {
+  test('states no result between the old answer and the new one', { tags: 'slow' }, async () => {
     const page = await ask(PICK_LEADER);
     await answerOf(page).getByText(/^Yes/).waitFor();
     expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, 'Comparing…', expect.stringMatching(/^Yes/)]);
   });
 
-  test('shows no comparison if stopped between the two runs, and resumes after an edit', async () => {
+  test('shows no comparison if stopped between the two runs, and resumes after an edit', { tags: 'slow' }, async () => {
     const page = await askAndStop(PICK_LEADER, 'leader-only');
     expect(await headlinesOf(page)).toEqual([FIRST_ANSWER]);
     expect(await resultsOf(page).count()).toBe(0);
@@ -84,7 +84,7 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     expect((await download).suggestedFilename()).toBe('leader-only.html');
   });
 
-  test('saves both runs of a comparison as static text', async () => {
+  test('saves both runs of a comparison as static text', { tags: 'slow' }, async () => {
     const page = await ask(PICK_LEADER);
     await answerOf(page).getByText(/^Yes/).waitFor();
     await page.getByRole('button', { name: 'Share' }).click();
@@ -110,7 +110,7 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     expect(troubles).toEqual([]);
   });
 
-  test('keeps the choices for an embed while an edit runs', async () => {
+  test('keeps the choices for an embed while an edit runs', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Share' }).click();
     await page.getByText('Embed in a wiki').click();
@@ -119,7 +119,9 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     expect(await page.getByLabel('Theme').inputValue()).toBe('dark');
   });
 
-  test('saves a stopped question with its own scenario after a lesson that replays a schedule', async () => {
+  test('saves a stopped question with its own scenario after a lesson that replays a schedule', {
+    tags: 'slow',
+  }, async () => {
     const { name } = LESSONS.find((lesson) => 'schedule' in lesson)!;
     const { page } = await open(browser, { hash: `#/lessons/${name}/1`, reducedMotion: 'reduce' });
     await page.evaluate(`globalThis.stalled = 'name: election'; ${OBSERVE}; location.hash = '#/ask/election'`);
@@ -131,7 +133,7 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     expect(await page.getByRole('button', { name: 'As a PNG' }).count()).toBe(0);
   });
 
-  test('does not show the old metrics as "before" after Stop and an edit', async () => {
+  test('does not show the old metrics as "before" after Stop and an edit', { tags: 'slow' }, async () => {
     const page = await askAndStop('How long does an election take?', 'election');
     await editNumber(page);
     expect(await answerOf(page).textContent()).not.toContain('before:');

@@ -48,7 +48,7 @@ describe('the teaching features', { tags: 'chromium' }, () => {
     await page.getByText('You have changed the run').waitFor({ state: 'detached' });
   });
 
-  test('a run and a lesson can be presented as slides with PageDown and PageUp', async () => {
+  test('a run and a lesson can be presented as slides with PageDown and PageUp', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { viewport: { width: 1024, height: 768 }, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Full screen', exact: true }).click();
     await sees(page, 'Its heartbeats keep the rings');
@@ -122,7 +122,7 @@ describe('the teaching features', { tags: 'chromium' }, () => {
     expect(lefts).toEqual([lefts[0], lefts[0], lefts[0]]);
   });
 
-  test('a reader can find a lesson, make a guess and solve a puzzle with the keyboard', async () => {
+  test('a reader can find a lesson, make a guess and solve a puzzle with the keyboard', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: '#/lessons', reducedMotion: 'reduce' });
     await page.getByRole('searchbox').pressSequentially('quorum');
     await page.keyboard.press('Tab');

@@ -56,7 +56,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
   test.for([
     { what: 'the opening page', hash: '' },
     { what: 'a link', hash: SMALL_RUN },
-  ])('survives an immediate reload of $what, with its error', async ({ hash }) => {
+  ])('survives an immediate reload of $what, with its error', { tags: 'slow' }, async ({ hash }) => {
     const { page, troubles } = await open(browser, { hash });
     await append(page, FAULT + TYPO);
     await page.reload();
@@ -65,7 +65,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('survives a lesson, a reload there, and the way back', async () => {
+  test('survives a lesson, a reload there, and the way back', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await append(page, FAULT + TYPO);
     await follow(page, 'Lessons');
@@ -77,7 +77,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('is left behind by another question, and found again with the back button', async () => {
+  test('is left behind by another question, and found again with the back button', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await append(page, TYPO);
     await follow(page, 'How long does an election take?');
@@ -88,7 +88,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(await editorText(page)).toContain(TYPO);
   });
 
-  test('survives a reload of a saved report', async () => {
+  test('survives a reload of a saved report', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await press(page, 'Share');
     const report = await open(browser, { file: await saved(page, 'Save as an interactive report') });
@@ -98,7 +98,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(report.troubles).toEqual([]);
   });
 
-  test('follows the back and forward buttons in a saved report', async () => {
+  test('follows the back and forward buttons in a saved report', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await press(page, 'Share');
     const report = await open(browser, { file: await saved(page, 'Save as an interactive report') });
@@ -111,7 +111,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(await editorText(report.page)).toContain(FAULT.trimEnd());
   });
 
-  test('is kept if the editor is closed before the text has been run', async () => {
+  test('is kept if the editor is closed before the text has been run', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await openEditor(page);
     // No timer fires from here on, so the pause after typing never ends.
@@ -122,7 +122,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     await says(page, 'm2 hangs');
   });
 
-  test('is one change for undo and redo, separate from a change in the sentence', async () => {
+  test('is one change for undo and redo, separate from a change in the sentence', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('spinbutton', { name: 'number of members' }).press('ArrowUp');
     await append(page, FAULT);
@@ -140,7 +140,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('can be undone in the editor after the editor was closed', async () => {
+  test('can be undone in the editor after the editor was closed', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await append(page, TYPO);
     await errorNote(page).waitFor();
@@ -166,7 +166,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('belongs to its tab, and does not change what a link opens', async () => {
+  test('belongs to its tab, and does not change what a link opens', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     const link = page.url();
     const other = await page.context().newPage();
@@ -183,7 +183,9 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(await editorText(page)).not.toContain(TYPO);
   });
 
-  test('survives a visit to the lessons where storage is forbidden, and the browser asks before a reload', async () => {
+  test('survives a visit to the lessons where storage is forbidden, and the browser asks before a reload', {
+    tags: 'slow',
+  }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.addInitScript(FORBID_STORAGE);
     await page.reload();
@@ -200,7 +202,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('is saved from Share as it was typed, with a note on what needs valid YAML', async () => {
+  test('is saved from Share as it was typed, with a note on what needs valid YAML', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await append(page, TYPO);
     await press(page, 'Share');
@@ -208,7 +210,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(await page.locator('.share').textContent()).toMatch(/error in line 9\.\s+Links, reports/);
   });
 
-  test('as a question in Share survives a reload', async () => {
+  test('as a question in Share survives a reload', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await press(page, 'Share');
     await page.getByLabel('Your own question').fill('Is <b>this</b> kept?');
@@ -218,7 +220,9 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(await page.locator('p.question').allTextContents()).toEqual(['Is <b>this</b> kept?']);
   });
 
-  test('shows the whole message for an error in its last line, with the suggestion before the list of names', async () => {
+  test('shows the whole message for an error in its last line, with the suggestion before the list of names', {
+    tags: 'slow',
+  }, async () => {
     const { page } = await open(browser, { viewport: { width: 1280, height: 800 } });
     await append(page, TYPO);
     const message = page.locator('.diagnostic');
@@ -232,7 +236,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     await expect.poll(hiddenPx, { timeout: STEP_DEADLINE_MS }).toBeLessThanOrEqual(1);
   });
 
-  test('names both the missing key and the misspelt key', async () => {
+  test('names both the missing key and the misspelt key', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await append(page, '  - { at: 3s, acton: restart, target: m1 }');
     const message = await page.locator('.diagnostic').textContent();
@@ -240,7 +244,9 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(message).toContain('unknown key "acton"; did you mean action?');
   });
 
-  test("disables a member's menu while it has an error, and the menu leads to the error", async () => {
+  test("disables a member's menu while it has an error, and the menu leads to the error", {
+    tags: 'slow',
+  }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN, reducedMotion: 'reduce' });
     await append(page, TYPO);
     await errorNote(page).waitFor();
@@ -254,7 +260,7 @@ describe('text that is typed into the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('as a number in the sentence is applied as typed, or refused with the reason', async () => {
+  test('as a number in the sentence is applied as typed, or refused with the reason', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     const type = async (label: RegExp, text: string): Promise<string> => {
       await page.getByRole('spinbutton', { name: label }).focus();

@@ -47,7 +47,7 @@ describe('the playground', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('opens with an answered question, and returns to it with the back button', async () => {
+  test('opens with an answered question, and returns to it with the back button', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser);
     const answer = page.locator('.verdict');
     await answer.filter({ hasText: startTime(first!.scenario) }).waitFor();
@@ -81,7 +81,7 @@ describe('the playground', { tags: 'chromium' }, () => {
     expect(await readFile(await saved.path(), 'utf8')).toBe(first!.scenario);
   });
 
-  test('saves the run as an interactive report', async () => {
+  test('saves the run as an interactive report', { tags: 'slow' }, async () => {
     const { page } = await open(browser);
     await page.getByRole('button', { name: 'Share' }).click();
     const [saved] = await Promise.all([
@@ -95,7 +95,7 @@ describe('the playground', { tags: 'chromium' }, () => {
     expect(report.troubles).toEqual([]);
   });
 
-  test('ignores HTML in a link, and reports a damaged link', async () => {
+  test('ignores HTML in a link, and reports a damaged link', { tags: 'slow' }, async () => {
     const evil = '<img src=x onerror=alert(1)><script>alert(1)</script>';
     const named = `name: "${evil}"\ndescription: "${evil}"\n${election.scenario.replace(/^name.*\n/, '')}`;
     const { page, troubles } = await open(browser, { hash: await linkTo(named) });
@@ -108,7 +108,7 @@ describe('the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('lets the user stop a very long run that was opened from a link', async () => {
+  test('lets the user stop a very long run that was opened from a link', { tags: 'slow' }, async () => {
     const endless = [
       'name: endless',
       'workload: { kind: closed-loop, operations: put, clients: 1000 }',
@@ -122,6 +122,7 @@ describe('the playground', { tags: 'chromium' }, () => {
 
   test.each(['light', 'dark'] as const)(
     'has no serious accessibility violations in the %s theme',
+    { tags: 'slow' },
     async (colorScheme) => {
       const { page } = await open(browser, { colorScheme, reducedMotion: 'reduce' });
       // The other rules do not depend on colours.

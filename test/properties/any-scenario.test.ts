@@ -16,6 +16,7 @@ import { wholeSchemaScenarios } from './whole-schema.ts';
 const oneOf = fc.constantFrom;
 
 property('no valid combination of settings and faults causes an internal error', {
+  isSlow: true,
   of: wholeSchemaScenarios(),
   cases: 10,
   sometimes: ['it ran', 'the membership changed'],

@@ -75,6 +75,7 @@ async function compared(bench: Bench, both: readonly WrittenScenario[], replicat
 }
 
 property('`compare` ranks two designs by the most severe harm class in which they differ, in either order', {
+  isSlow: true,
   of: designs,
   cases: 6,
   sometimes: ['a harm above latency decided'],
@@ -118,6 +119,7 @@ interface Found {
 }
 
 property('`run` confirms the passing value, failing value and headroom that `limit` reports', {
+  isSlow: true,
   of: fc.record({
     scenario: quick,
     range,

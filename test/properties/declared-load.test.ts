@@ -33,6 +33,7 @@ const addedStream = fc.oneof(
 );
 
 property("adding a stream never shortens another stream, and warns if it changes that stream's value size", {
+  isSlow: true,
   of: fc.record({ writer: finiteWriter, added: addedStream }),
   cases: 30,
   sometimes: ['a size was inherited', 'a lease was lost', 'the run ended early'],

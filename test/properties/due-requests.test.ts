@@ -46,6 +46,7 @@ const drawn = fc
   .filter(({ scenario }) => isValid(scenario));
 
 property('every scheduled request is counted as successful, failed or still open', {
+  isSlow: true,
   of: drawn,
   cases: 40,
   sometimes: [

@@ -124,6 +124,7 @@ function usualQueueLength(scenario: Written, after: string): number {
 }
 
 property('a drill does not say "no impact" if its failure adds unanswered requests', {
+  isSlow: true,
   of: fc.record({
     scenario: fc.oneof(
       queueing,
@@ -235,6 +236,7 @@ const withJobs = (duration: string, delayMs: number, fault: Written): Written =>
 const quorumLoss = { at: '10s', action: 'partition', target: 'leader', for: '30s' };
 
 property('the failed calls and the lost leases in a verdict are those of the metrics', {
+  isSlow: true,
   of: fc
     .oneof(
       { weight: 6, arbitrary: anyScenario({ maxLength: 2 }) },

@@ -49,7 +49,7 @@ test('the scenarios cover every built-in workload', () => {
 describe('a fault that is called harmless doubles no latency and no duration', () => {
   test('in a quick sample', () => expectLaw(['watches'], [6, 7]));
 
-  test('with any workload', { tags: 'long' }, () => expectLaw(WORKLOAD_NAMES, [10, 11]));
+  test('with any workload', { tags: 'slow' }, () => expectLaw(WORKLOAD_NAMES, [10, 11]));
 });
 
 describe('a fault that harms only one party', () => {

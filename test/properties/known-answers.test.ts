@@ -165,6 +165,7 @@ const cutShort = fc
   .filter(({ whole, cut }) => isValid(whole) && isValid(cut));
 
 property('stopping a run early leaves each interval metric unchanged, a lower bound, or absent if not yet begun', {
+  isSlow: true,
   of: cutShort,
   cases: 6,
   sometimes: ['the same', 'a lower bound'],

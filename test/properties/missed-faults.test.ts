@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';

@@ -33,6 +33,7 @@ const writing = fc
   }));
 
 property('an outage that is reported as ended has the same length in a longer run', {
+  isSlow: true,
   of: writing,
   cases: 20,
   sometimes: ['an outage had ended', 'an outage had not ended'],

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import type { Arbitrary } from 'fast-check';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';

@@ -70,6 +70,7 @@ async function hitIn(bench: Bench, design: Design, order: readonly string[]) {
 }
 
 property('a power loss affects exactly the target zone or machine, regardless of member order', {
+  isSlow: true,
   of: designs,
   cases: 5,
   sometimes: ['several members were hit', 'an API server was hit', 'an API server was spared'],

@@ -13,7 +13,7 @@
  * of the 483 other steps got credit, and none of the 243 innocent steps was blamed. One of the 210 guilty steps was left undecided, because
  * the test's budget of 8,000,000 events ran out.
  */
-// @module-tag long
+// @module-tag slow
 
 import { range, sum } from 'd3-array';
 import { expect, test } from 'vitest';

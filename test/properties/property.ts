@@ -55,6 +55,8 @@ function fieldsOf(line: string): readonly string[] {
 }
 
 interface Property<Case, Seen extends string> {
+  /** Gives the test the tag `slow`. */
+  readonly isSlow?: true;
   readonly of: Arbitrary<Case>;
   /** How many cases each seed has in CI; the long run has a multiple of that. */
   readonly cases: number;
@@ -70,7 +72,7 @@ const MOST_SHRINKS = 40;
 
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {
   const numRuns = given.cases * PROPERTY_TIMES;
-  it(title, { timeout: LONG_DEADLINE_MS * PROPERTY_TIMES }, async () => {
+  it(title, { tags: given.isSlow ? ['slow'] : [], timeout: LONG_DEADLINE_MS * PROPERTY_TIMES }, async () => {
     const folder = emptyFolder();
     const sometimes = new Sometimes(...given.sometimes);
     const holds = (each: Case) => given.holds(each, new Bench(folder), (...seen) => sometimes.saw(...seen));

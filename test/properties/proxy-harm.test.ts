@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 
 /*
  * Searches for clusters that are worse off with leader-proxy than with direct round robin, on paired seeds. For 400 clusters:

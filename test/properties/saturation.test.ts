@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 
 /*
  * Laws of a *saturated* cluster, in which callers that never pause use up a link or the members' CPU.

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /* In a steady workload, moving a fault to a later time does not change its mean effect, whatever timers the balancer has. */
 import * as fc from 'fast-check';
 import { expect } from 'vitest';

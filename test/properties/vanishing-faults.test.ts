@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { property } from './property.ts';

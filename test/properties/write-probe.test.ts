@@ -15,7 +15,9 @@ const CASES = 100;
 /** Twice the shares that the definition aims at, since a change to the model gives the same cases other random numbers. */
 const MAX_RUNS = { 'wrong pass': 2, 'wrong failure': 2, 'needlessly not checked': 8 } as const;
 
-test('no_writes agrees with the probe if writes are frequent, and nearly always if they are rare', () => {
+test('no_writes agrees with the probe if writes are frequent, and nearly always if they are rare', {
+  tags: 'slow',
+}, () => {
   const judged = range(CASES).flatMap((i) => {
     const drawn = drawOutageCase(`property-${i}`);
     const { noWrites, truth } = runWithProbe({ parseScenario, runScenario, RequestTracker }, drawn);

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /* Compares the model's API calls with the audit log of a real cluster. Each scenario covers ten lives of one object. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

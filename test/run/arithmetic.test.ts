@@ -43,7 +43,7 @@ const REQUESTS = 210;
 
 test.each(SEEDS)(
   'mean latency is within 3 ms plus 5 percent of the value calculated from the RTTs (seed %s)',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (seed) => {
     const agrees = fc.property(
       anyCluster,

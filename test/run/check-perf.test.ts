@@ -9,7 +9,7 @@ function figuresWith(set: Readonly<Record<string, string>>) {
   return (name: string) => metrics[name]!.value;
 }
 
-test('etcdctl check perf passes on a disk that is five times slower than etcd recommends', () => {
+test('etcdctl check perf passes on a disk that is five times slower than etcd recommends', { tags: 'slow' }, () => {
   const figure = (name: string) => goldenResult('check-perf').metrics[name]!.value;
   expect(figure('check_passed')).toBe(1);
   expect(figure('fsync_p99_m1')).toBeGreaterThan(50);

@@ -41,7 +41,9 @@ function run(faults: string | undefined) {
   };
 }
 
-test('full-database: writes fail but reads succeed until events are deleted and the space is reclaimed', () => {
+test('full-database: writes fail but reads succeed until events are deleted and the space is reclaimed', {
+  tags: 'slow',
+}, () => {
   const between = run(undefined);
   expect(between('put', 0, 10).failed).toBe(0);
   expect(between('put', 45, 60)).toEqual({ failed: 1, errors: [NO_SPACE] });

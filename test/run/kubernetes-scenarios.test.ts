@@ -43,7 +43,9 @@ describe('the built-in Kubernetes scenarios', () => {
     expect(back.timeMs).toBeGreaterThan(65_000 + 10_000);
   });
 
-  it("kubernetes-rolling-update: network delay slows the rollout only if the controllers' QPS limit is raised", () => {
+  it("kubernetes-rolling-update: network delay slows the rollout only if the controllers' QPS limit is raised", {
+    tags: 'slow',
+  }, () => {
     // Each run lasts slightly longer than its rollout may take, since nothing changes afterwards.
     const seconds = (delay: string, qps: string, after: string): number =>
       run('kubernetes-rolling-update', {
@@ -59,7 +61,7 @@ describe('the built-in Kubernetes scenarios', () => {
     expect(quickFar).toBeLessThan(0.7 * far);
   });
 
-  it('kubernetes-defragment: the controllers lose their leases only if the database is large', () => {
+  it('kubernetes-defragment: the controllers lose their leases only if the database is large', { tags: 'slow' }, () => {
     const large = run('kubernetes-defragment');
     expect(large.figure('leader_changes')).toBe(0);
     expect(inSomeRun((each) => run('kubernetes-defragment', {}, each).figure('without_controller_manager') > 15)).toBe(
@@ -70,7 +72,7 @@ describe('the built-in Kubernetes scenarios', () => {
   });
 
   // Source: issues 1061 and 1052 of gardener/etcd-backup-restore. Neither says what disks these were, or how many keys.
-  it('kubernetes-defragment: the results match two reported incidents', () => {
+  it('kubernetes-defragment: the results match two reported incidents', { tags: 'slow' }, () => {
     const incident = (prefill: string, disk: string, replication = 0) =>
       defragmented({ 'cluster.prefill': prefill, 'cluster.disk': disk }, replication);
     const largeIn = (replication: number) => incident('{size: 3840MB, keys: 700000, free: 44.8%}', 'gp3', replication);

@@ -49,7 +49,7 @@ test("the replication's phase makes a client give up on an initial lease earlier
   expect(result.metrics['leases_lost_sessions']!.value).toBe(0);
 });
 
-test('the mean number of lost leases hardly depends on when the leader hangs', { tags: ['long'] }, () => {
+test('the mean number of lost leases hardly depends on when the leader hangs', { tags: 'slow' }, () => {
   const [early, late] = ['5s', '10s'].map((at) => {
     const set = { 'faults[0].at': at, [`${STREAM}.callers`]: 12, [`${STREAM}.connections`]: 12, 'stop.after': '30s' };
     const scenario = parseScenario(TEXT, { set });

@@ -88,7 +88,9 @@ test('a stream can send all of its requests to one named member', () => {
   expect(shares).toEqual([0, 0, 1]);
 });
 
-test("large lists delay other clients' updates less if they are paginated or return only keys", () => {
+test("large lists delay other clients' updates less if they are paginated or return only keys", {
+  tags: 'slow',
+}, () => {
   const operator = 'workload.streams.operator';
   // A quarter of the run time is enough to show the effect.
   const shorter = { [`${operator}.at`]: '2500ms', [`${operator}.for`]: '5s', 'stop.after': '10s' };

@@ -15,7 +15,7 @@ describe('a snapshot that overtakes a membership change', () => {
     expect(metrics['no_writes']?.value).toBe(0);
   });
 
-  it('needs a pause of over 30 s if the leader keeps its log after a snapshot, as etcd does', () => {
+  it('needs a pause of over 30 s if the leader keeps its log after a snapshot, as etcd does', { tags: 'slow' }, () => {
     const miscounts = (text: string): boolean => {
       const { timeline } = runScenario(
         resolved(text, { 'cluster.raft.keep-log-for-snapshots': 'true' }),

@@ -46,7 +46,7 @@ test('an unreachable endpoint is noted in the verdict, but does not block the wo
 
 test.each(['1ms', '2ms'])(
   'the nearest balancer keeps API server traffic within each zone at an RTT of %s',
-  { tags: 'long' },
+  { tags: 'slow' },
   (rtt) => {
     const scenario = {
       cluster: { leader: 'm1', apiservers: 3 },

@@ -64,7 +64,7 @@ test("a report opens a cell's run with the options that the cell had", () => {
   expect(opened(['client.balancer', 'round-robin'], ['client.balancer.poll-interval', '1s'])).toEqual({});
 });
 
-test("--variant keeps the options of the scenario's variant, however its file is named", { tags: 'long' }, async () => {
+test("--variant keeps the options of the scenario's variant, however its file is named", { tags: 'slow' }, async () => {
   const { waitIn } = commandsWith({
     'by-name.yaml': scenarioWith({ variant: { name: 'local', stride: 3 } }),
     'sub/by-file.yaml': scenarioWith({ variant: { name: '../local.mjs', stride: 3 } }, { 'plug-ins': undefined }),
@@ -110,7 +110,7 @@ const waits = new Map<string, number>();
 
 test.each(SEEDS)(
   'each cell of a sweep equals a run of a file with its values and the options that they keep (seed %i)',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (seed) => {
     const { write, etcdsim, waitIn } = commandsWith({});
     const sometimes = new Sometimes('kept', 'defaults', 'on top', 'message');

@@ -232,7 +232,7 @@ const GUESSES = `read write scan readRatio mix events chaos load time when until
   members links faults workload kind rate fsync cores seed dealy membres electionTimeout heartbeat crash partition foo`;
 const VALUES = ['5s', '5%', '1GB', '100/s', 3, 0.7, true, 'm1', ['m1'], [parse(CRASH)], parse(LOAD), { members: 5 }];
 
-test.for(SEEDS)('a suggested line that is pasted in has no unknown key (seed %i)', { tags: 'long' }, async (seed) => {
+test.for(SEEDS)('a suggested line that is pasted in has no unknown key (seed %i)', { tags: 'slow' }, async (seed) => {
   expect(errorsOf(VALID)).toEqual([]);
   const sometimes = new Sometimes('a line', 'a new name', 'a valid scenario');
   const guesses = fc.record({

@@ -65,7 +65,7 @@ describe('the memory warning', () => {
 it.each([
   ['waiting requests', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 100ms }')],
   ['revisions', text(`${PUTS}, rate: 10000/s`, 'stop: { after: 8s }\ncluster: { members: 1 }')],
-])('the memory estimate for %s is within a factor of 3 of the actual heap usage', { tags: 'long' }, (_, written) => {
+])('the memory estimate for %s is within a factor of 3 of the actual heap usage', { tags: 'slow' }, (_, written) => {
   // Measure in a new process, because in this one V8 may collect garbage from earlier tests at any time.
   const takenBytes = Number(
     execFileSync(process.execPath, ['--expose-gc', HEAP_OF_RUN, written], { encoding: 'utf8' }),

@@ -81,7 +81,9 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
 );
 
 describe.each(SEEDS)('the scenario parser under fuzzing (seed %d)', (seed) => {
-  test('accepts a mutated scenario or rejects it with positions and hints, but never throws', async () => {
+  test('accepts a mutated scenario or rejects it with positions and hints, but never throws', {
+    tags: 'slow',
+  }, async () => {
     let refused = 0;
     let read = 0;
     await fc.assert(

@@ -58,7 +58,7 @@ describe.each(ORDERS)('with members listed in the order %s', (order) => {
     expect(['a2', 'b1', 'w'].map(nodesOf)).toEqual([[0], [1], []].map((shares) => ({ shares, of: 2 })));
   });
 
-  it('losing a data centre causes an election and stops writes for less than 5 s', async () => {
+  it('losing a data centre causes an election and stops writes for less than 5 s', { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'witness.yaml');
     writeFileSync(file, witness(order));
     const drill = ['drill', file, '--failures', 'zone-gone', '--replications', '1', '--jobs', '1'];

@@ -28,7 +28,7 @@ test('the counterexample for a leaderless cluster shows which member never campa
   ]);
 });
 
-test('a liveness counterexample lists the final states of complete members', { tags: 'long' }, () => {
+test('a liveness counterexample lists the final states of complete members', { tags: 'slow' }, () => {
   const witnesses = storedCases<{ property: string; mutant: string; schedule: AnySchedule }>('witnesses.jsonl');
   const { schedule, mutant } = witnesses.find(({ property }) => property === 'Every Member Is Back')!;
   const text = linesOf(schedule, mutant).join('\n');

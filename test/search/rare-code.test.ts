@@ -12,7 +12,9 @@ import { counterexampleOf } from '../../src/search/search.ts';
 const CORE_SEARCH = { seed: '1', runs: 0, coreRuns: 12_000 };
 const bug = (overrides: MemberOverrides) => ({ name: 'test', source: '', property: '', overrides });
 
-test('the search detects a campaign on MsgTimeoutNow that ignores unapplied membership changes', async () => {
+test('the search detects a campaign on MsgTimeoutNow that ignores unapplied membership changes', {
+  tags: 'slow',
+}, async () => {
   let isTransfer = false;
   const noting = withDecisions(() => ({
     step(raw, message) {
@@ -28,7 +30,7 @@ test('the search detects a campaign on MsgTimeoutNow that ignores unapplied memb
   expect((await explore({ ...CORE_SEARCH, mutant })).found).toBeDefined();
 });
 
-test('a short search redelivers every type of forwarded request after a newer request', async () => {
+test('a short search redelivers every type of forwarded request after a newer request', { tags: 'slow' }, async () => {
   const repeated = new Set<string>();
   const noting = withDecisions(() => {
     const received: Message[] = [];
@@ -51,7 +53,9 @@ test('the search detects a member that ignores progress requests', async () => {
   expect(found?.violation.text).toMatch(/^m\d has served no progress request/);
 });
 
-test('a livelock counterexample names the repeating messages and reports whether shrinking finished', async () => {
+test('a livelock counterexample names the repeating messages and reports whether shrinking finished', {
+  tags: 'slow',
+}, async () => {
   const options = { ...CORE_SEARCH, without: ['send-current-snapshot'], version: 'test' } as const;
   const { found } = await explore(options);
   const { counterexample, isCutShort } = await counterexampleOf(found!, options);

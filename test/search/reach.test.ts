@@ -83,7 +83,7 @@ describe('a watch at a member that has crashed for good', () => {
 });
 
 test('a follower that needs no snapshot, but acknowledges its whole log to one, is found', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const overrides = withDecisions(() => ({
     step(raw, message) {
@@ -127,7 +127,7 @@ describe('a variant that reads the clock in the Raft core', () => {
   });
 
   test('passes a search with a back-off and a wait before commits, and no run is left out', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const patient = mine({
       mayCampaign: ({ clockUs, leaderHeardUs }, { isTransfer }) => isTransfer || clockUs - leaderHeardUs > 1e6,

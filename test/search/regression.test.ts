@@ -53,7 +53,9 @@ describe('a variant in which every member reads locally', () => {
     expect(fails(again.schedule, { variant: faulty })).toBe(true);
   });
 
-  test('fails in the short search if no seed shows the bug, and that search keeps to the settings and faults', async () => {
+  test('fails in the short search if no seed shows the bug, and that search keeps to the settings and faults', {
+    tags: 'slow',
+  }, async () => {
     const crash = { kind: 'fault', atMs: 0, action: 'crash', target: 'm1', forMs: 5, options: {} } as const;
     const schedule = { ...found.schedule, steps: [crash] } as Counterexample['schedule'];
     const voters = new Set<number>();
@@ -77,7 +79,7 @@ describe('a variant that votes for any log, found in the Raft core', () => {
     found = await failureOf(checkSafety({ variant: faulty, runs: 0 }));
   });
 
-  test('passes once it is fixed, and the report says what was tried', async () => {
+  test('passes once it is fixed, and the report says what was tried', { tags: 'slow' }, async () => {
     expect(await checkFixed(found, { variant: fixed, faultyVariant: faulty })).toEqual({
       seeds: 101,
       searchRuns: 9900,
@@ -87,12 +89,12 @@ describe('a variant that votes for any log, found in the Raft core', () => {
     });
   });
 
-  test('fails in the short search if the recorded steps no longer show the bug', async () => {
+  test('fails in the short search if the recorded steps no longer show the bug', { tags: 'slow' }, async () => {
     const again = await failureOf(checkFixed(withoutSteps(found), { variant: faulty }));
     expect(again.schedule).toHaveProperty('level', 'core');
   });
 
-  test('cannot pass if the recorded steps do not even fail on the faulty variant', async () => {
+  test('cannot pass if the recorded steps do not even fail on the faulty variant', { tags: 'slow' }, async () => {
     await expect(checkFixed(withoutSteps(found), { variant: fixed, faultyVariant: faulty })).rejects.toThrow(
       /cannot tell whether the bug is fixed: even with the bug/,
     );
@@ -130,7 +132,7 @@ describe('a variant that lets one of two voters go on alone after a silence', ()
     }) as Variant;
   }
 
-  test('is found with complete members, and half a fix fails in the Raft core', async () => {
+  test('is found with complete members, and half a fix fails in the Raft core', { tags: 'slow' }, async () => {
     const faults = ['partition'];
     const found = await failureOf(checkSafety({ variant: pair(false), faults, settings: { voters: 2 } }));
     expect(found.schedule).not.toHaveProperty('level');
@@ -139,7 +141,9 @@ describe('a variant that lets one of two voters go on alone after a silence', ()
   });
 });
 
-test("a fix passes if only the search reaches the event of one's own invariant, but not if nothing does", async () => {
+test("a fix passes if only the search reaches the event of one's own invariant, but not if nothing does", {
+  tags: 'slow',
+}, async () => {
   const acknowledging = (check: () => string | undefined) =>
     invariant({
       property: 'Mine',

@@ -11,6 +11,7 @@ import { counterexampleOf } from '../../src/search/search.ts';
 // another number of steps, so the size is fixed.
 test.each(['second-change-while-one-is-pending', 'joint-configuration-never-left'])(
   'shrunk counterexamples for %s vary in length by at most a factor of two across seeds',
+  { tags: 'slow' },
   async (name) => {
     const mutant = mutantNamed(name);
     const lengths = [];
@@ -48,7 +49,9 @@ test('the key events of a lease violation mention only the affected lease', () =
   expect(events).not.toMatch(/lease 7/);
 });
 
-test("the shrunk counterexample for Raft's Figure 8 ends with the leader of the highest term", async () => {
+test("the shrunk counterexample for Raft's Figure 8 ends with the leader of the highest term", {
+  tags: 'slow',
+}, async () => {
   const mutant = mutantNamed('commits-older-terms');
   const { found } = await explore({ seed: '1', mutant, runs: 0 });
   const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });

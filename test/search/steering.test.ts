@@ -66,7 +66,7 @@ test.each(['core', 'members'] as const)(
   },
 );
 
-test('a search plans the same runs regardless of the number and speed of its threads', async () => {
+test('a search plans the same runs regardless of the number and speed of its threads', { tags: 'slow' }, async () => {
   const options = { seed: 'threads', budget: { core: 2700, members: 0 } };
   const tallies = new Map<number, Awaited<ReturnType<typeof runBatch>>>();
   const plansWith = async (threads: number) => {

@@ -97,7 +97,7 @@ describe('the limit for recovery', () => {
     expect(violation?.text).toContain(`in ${seconds} s`);
   });
 
-  test('is waited out without a false livelock, although heartbeats go on', { tags: 'long' }, () => {
+  test('is waited out without a false livelock, although heartbeats go on', { tags: 'slow' }, () => {
     const overrides = withRules({ confirmedReads: () => 0 });
     const mutant = { name: 'no-reads', source: '', property: '', overrides };
     const { violation, events } = runSchedule(idle({ voters: 7, tickMs: 50, electionTicks: 200 }), { mutant });

@@ -37,7 +37,7 @@ it('drills report an outage for a leader crash, but not for a member restart', a
   expect(before[0]).toEqual(before[1]);
 });
 
-it('a drill runs until recovery, even if that is long after the fault ends', async () => {
+it('a drill runs until recovery, even if that is long after the fault ends', { tags: 'slow' }, async () => {
   // In this release, a member returns long after a partition has ended.
   const slowToReturn = TEXT.replace('cluster: {', 'cluster: { version: 3.6.17,');
   const { rows } = await run(['leader-dies', 'follower-silent'], slowToReturn, 1);
@@ -129,6 +129,7 @@ it("one stream's queue does not hide a short stall in a drill's p99", async () =
 
 it.each([15, 19, 21, 30])(
   'a harmless failure that outlasts the baseline needs no recovery, with one caller for %i puts per second',
+  { tags: 'slow' },
   async (rate) => {
     const text = withStreams(`app: { operation: put, rate: ${rate}/s, callers: 1, to: m1 }`);
     const { rows } = await run(['follower-silent'], text);

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /*
  * Legal histories must pass, and must fail once they are damaged in one place, unless that kind of damage can leave them legal.
  * With ETCDSIM_ALL_TESTS, there are 1,000 simulated histories and more damages, and the counts by kind are printed.

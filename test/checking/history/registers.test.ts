@@ -98,7 +98,7 @@ describe('the register checker', () => {
     expect(judgeRegisters([...records, ...cas]).verdict).toBe('not-linearizable');
   });
 
-  it('reaches a verdict despite 40 operations without a response', () => {
+  it('reaches a verdict despite 40 operations without a response', { tags: 'slow' }, () => {
     // Forty lost writes and swaps may each have happened at any time. A checker that did not count them would face 2^40 cases.
     const lines: string[] = [];
     for (let i = 0; i < 40; i++) {

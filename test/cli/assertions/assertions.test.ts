@@ -168,7 +168,7 @@ describe('assertion results', () => {
 const commandsIn = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => line.startsWith('npx etcdsim ')).map((line) => line.slice('npx '.length));
 
-test('the example CI pipelines of docs/guides/ci.md pass', { tags: 'long' }, async () => {
+test('the example CI pipelines of docs/guides/ci.md pass', { tags: 'slow' }, async () => {
   const folder = emptyFolder();
   cpSync('examples/ci', folder, { recursive: true });
   const read = (name: string) => parse(readFileSync(join(folder, name), 'utf8'));

@@ -17,7 +17,7 @@ workload: { kind: open-loop, operations: put, rate: 20/s }
 faults: [{ at: 20s, action: crash, target: leader }]
 stop: { after: 5m }`;
 
-  test.each(['put_latency_max < 100ms', 'put_latency_mean < 10ms'])('fails %s', async (assertion) => {
+  test.each(['put_latency_max < 100ms', 'put_latency_mean < 10ms'])('fails %s', { tags: 'slow' }, async (assertion) => {
     const { exitCode, text } = await command('run', CRASH, ...expecting(assertion));
     expect(exitCode).toBe(1);
     expect(text).toContain('also assert failed_request_share <= 1%');
@@ -25,6 +25,7 @@ stop: { after: 5m }`;
 
   test.each([['put_latency_p99 < 100ms'], ['wait_max < 10s'], ['put_latency_max < 100ms', 'errors < 100']])(
     'passes %s',
+    { tags: 'slow' },
     async (...assertions) => {
       expect((await command('run', CRASH, ...expecting(...assertions))).exitCode).toBe(0);
     },
@@ -104,7 +105,7 @@ expect: [recovery < 30s]`;
     'action: compact',
     'action: crash',
     'action: restart',
-  ])('still fails with a harmless further fault: %s', async (further) => {
+  ])('still fails with a harmless further fault: %s', { tags: 'slow' }, async (further) => {
     expect((await command('run', scenario(`${fault}, { at: 30s, target: m3, ${further} }`))).exitCode).toBe(1);
   });
 });

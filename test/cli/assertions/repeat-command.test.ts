@@ -82,7 +82,7 @@ const drawnSweep = fc.record({
 
 describe('the repeat command for a failed assertion', () => {
   test('reproduces the worst run of any sweep when pasted into a shell', {
-    tags: ['bash', 'long'],
+    tags: ['bash', 'slow'],
   }, async () => {
     // Tests print long lines by default. At the usual width, too, a long command has to stay on one line.
     vi.stubEnv('ETCDSIM_COLUMNS', '100');
@@ -144,7 +144,7 @@ describe('the repeat command for a failed assertion', () => {
   });
 
   test("applies the cell's values after --fault has added its fault, as the sweep did", {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const fault =
       "export default { name: 'slow', summary: 'delays', inject: (env, { address }) => env.network.disturbEgress(address.host, { delayUs: 50000 }) };";
@@ -168,7 +168,7 @@ describe('the repeat command for a failed assertion', () => {
     ]);
   });
 
-  test('runs the smallest drill that includes the failing run', { tags: 'long' }, async () => {
+  test('runs the smallest drill that includes the failing run', { tags: 'slow' }, async () => {
     const folder = folderWith({
       's.yaml': { ...SMALL, workload: { kind: 'open-loop', operations: 'put', rate: '10/s', count: 50 } },
     });
@@ -240,7 +240,7 @@ describe('the repeat command for an error', { tags: 'long' }, () => {
     expect(read('new/j.xml')).toContain('m5 exists');
   });
 
-  test("uses the user's file in a drill, not the built-in scenario of the same name", async () => {
+  test("uses the user's file in a drill, not the built-in scenario of the same name", { tags: 'slow' }, async () => {
     const folder = folderWith({
       'hello.yaml': { ...SMALL, name: 'copy', cluster: { members: 5 } },
       'p.mjs':

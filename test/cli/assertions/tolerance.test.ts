@@ -105,7 +105,7 @@ test('compare counts the runs of each cell', async () => {
   expect(stderr.replaceAll(/\s+/g, ' ')).toContain('in the worst cell 0 of 10, and 9 had to');
 });
 
-test('drill tolerates failed runs, and repeats the worst without the suffix', { tags: 'long' }, async () => {
+test('drill tolerates failed runs, and repeats the worst without the suffix', { tags: 'slow' }, async () => {
   const gates = ['< 10s', '< 0.5s'].map((bound) => `drill.leader-dies.no_writes ${bound} in 50% of runs`);
   const args = ['--failures', 'leader-dies', '--replications', '2', '--jobs', '1'];
   const { stderr } = await invoke('drill', written(...gates), ...args);

@@ -47,7 +47,7 @@ describe('a finished sweep', () => {
 
   test.runIf(IS_POSIX).each(['SIGINT', 'SIGKILL'] as const)(
     'stays intact if a new sweep in its folder gets %s, and the new sweep can resume',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (signal) => {
       const { out, before } = await finishedSweep();
       const command = ['sweep', 'hello', '--replications', '150', '--jobs', '1', '--out', out];

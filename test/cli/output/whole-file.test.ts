@@ -125,7 +125,7 @@ describe('writing to an inherited file descriptor', { tags: 'bash' }, () => {
     expect([text.slice(0, 22), text.slice(-7)]).toEqual(['before\n<!doctype html>', '\nafter\n']);
   });
 
-  test('treats a link to stdout like the file name -', { tags: 'long' }, async () => {
+  test('treats a link to stdout like the file name -', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     symlinkSync('/proc/self/fd/1', join(folder, 'out'));
     if (!existsSync('/proc/self/fd')) return;

@@ -95,7 +95,7 @@ describe('--report', () => {
     expect(section).toContain('sticky-balancer.js');
   });
 
-  test('names the violated property of a counterexample', { tags: 'long' }, async () => {
+  test('names the violated property of a counterexample', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);

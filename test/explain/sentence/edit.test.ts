@@ -69,22 +69,26 @@ function isSaid(now: Sentence, { text }: MenuChoice, id: string): boolean {
 
 const NAMES = [...SHIPPED.keys()];
 
-test.each(NAMES)('editing the sentence of %s keeps the scenario valid and shows the new value', (name) => {
-  const text = SHIPPED.get(name)!;
-  const described = describe(text);
-  const comments = [...text.matchAll(/#.*/g)].length;
-  let count = 0;
-  for (const { control, edits, isKept } of offers(described, NAMES.indexOf(name))) {
-    count++;
-    const what = `${name}: ${control.label} (${control.text}): ${JSON.stringify(edits)}`;
-    const changed = applyEdits(text, edits);
-    const now = describe(changed);
-    const sentence = sentenceOf(now.settings, now);
-    expect(isKept(sentence), `${what}\n${plainText(sentence)}`).toBe(true);
-    expect([...changed.matchAll(/#.*/g)].length, what).toBeGreaterThanOrEqual(comments - 4);
-  }
-  expect(count).toBeGreaterThan(4);
-});
+test.each(NAMES)(
+  'editing the sentence of %s keeps the scenario valid and shows the new value',
+  { tags: 'slow' },
+  (name) => {
+    const text = SHIPPED.get(name)!;
+    const described = describe(text);
+    const comments = [...text.matchAll(/#.*/g)].length;
+    let count = 0;
+    for (const { control, edits, isKept } of offers(described, NAMES.indexOf(name))) {
+      count++;
+      const what = `${name}: ${control.label} (${control.text}): ${JSON.stringify(edits)}`;
+      const changed = applyEdits(text, edits);
+      const now = describe(changed);
+      const sentence = sentenceOf(now.settings, now);
+      expect(isKept(sentence), `${what}\n${plainText(sentence)}`).toBe(true);
+      expect([...changed.matchAll(/#.*/g)].length, what).toBeGreaterThanOrEqual(comments - 4);
+    }
+    expect(count).toBeGreaterThan(4);
+  },
+);
 
 test.each(['hello', 'leader-crash', 'network-technologies', 'balancer-stale-pin'])(
   'editing the sentence of %s keeps its sweep valid',

@@ -77,7 +77,7 @@ test('a step up does not lower a number that is beyond the range for dragging', 
 });
 
 test('every number in the shipped scenarios accepts its own text, and an accepted number is kept, in a valid scenario', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   let accepted = 0;
   for (const text of SHIPPED.values()) {

@@ -96,7 +96,9 @@ describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  test('a summary quotes only numbers from its tables, and mentions significance only after a statistical test', async () => {
+  test('a summary quotes only numbers from its tables, and mentions significance only after a statistical test', {
+    tags: 'slow',
+  }, async () => {
     const sometimes = new Sometimes('a shortened table', 'a range', 'a course', 'no significant difference');
     const property = fc.property(sweeps, (sweep) => {
       const { answer, reason } = sweepAnswer(sweep);

@@ -38,7 +38,7 @@ function sweepOf(text: string, { path, values }: SweepAxis, seed: number): Swept
 const winnerIn = (swept: SweptScenario) => winnerOf(comparisonsOf(swept)[0]!.rows[0]!);
 
 test('at most 7 % of 300 sweeps of equal designs name a winner, and at most 10 % are undecided', {
-  tags: ['long'],
+  tags: 'slow',
 }, () => {
   const axis = { path: 'cluster.leader', values: ['m1', 'm2'] };
   const sweeps = Array.from({ length: 300 }, (_, seed) => sweepOf(SCENARIOS[seed % 3]!, axis, seed));
@@ -46,7 +46,7 @@ test('at most 7 % of 300 sweeps of equal designs name a winner, and at most 10 %
   expect(sweeps.filter((swept) => undecidedRow(comparisonsOf(swept)[0]!)).length).toBeLessThanOrEqual(30);
 });
 
-test('after a leader crash, half the election timeout wins at least 18 of 20 sweeps', { tags: ['long'] }, () => {
+test('after a leader crash, half the election timeout wins at least 18 of 20 sweeps', { tags: 'slow' }, () => {
   const axis = { path: 'cluster.raft.election-timeout', values: ['1s', '500ms'] };
   const winners = Array.from({ length: 20 }, (_, seed) => winnerIn(sweepOf(withFault('crash'), axis, seed)));
   expect(winners.filter((winner) => winner === 'cell').length).toBeGreaterThanOrEqual(18);

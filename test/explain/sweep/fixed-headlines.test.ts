@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /*
  * Pins the headline of each sweep that etcdsim once got wrong. The rules that choose a headline interact, so a change that corrects
  * one sweep often spoils another. scripts/comparing/headlines.ts has the sweeps, and says what is special about each.

@@ -23,6 +23,7 @@ function explained(faults: readonly string[], set: Readonly<Record<string, strin
 
 test.each([2, 3, 10, 11, 13, 18, 19, 104])(
   'a compaction beside packet loss gets no credit or blame, with seed %i',
+  { tags: 'slow' },
   (seed) => {
     const faults = ['at: 2s, action: packet-loss, target: m1, ratio: 17%', 'at: 6s, action: compact, target: m2'];
     const { text, effects } = explained(faults, { seed: String(seed) });
@@ -45,7 +46,9 @@ test.each([1, 3, 5])(
   },
 );
 
-test('a transfer to the member that then crashes is never acquitted of an outage that needs it', () => {
+test('a transfer to the member that then crashes is never acquitted of an outage that needs it', {
+  tags: 'slow',
+}, () => {
   const [transfer, crash] = ['at: 3s, action: move-leader, target: m2', 'at: 7s, action: crash, target: m2'];
   const anyLeader = { cluster: '{ members: 3 }', network: '{}', 'stop.after': '15s' };
   let needed = 0;
@@ -78,7 +81,9 @@ test('packet loss that fails requests only while another member is stopped is a 
   expect(text).toMatch(/caused the outage .*, the failures .* together/);
 });
 
-test('a defragmentation that ended long before is no joint cause of the outage of the next one', () => {
+test('a defragmentation that ended long before is no joint cause of the outage of the next one', {
+  tags: 'slow',
+}, () => {
   const { text } = explained(
     [
       'at: 5s, action: save-snapshot, target: m3',
@@ -98,7 +103,7 @@ test('a defragmentation that ended long before is no joint cause of the outage o
   expect(text).not.toMatch(/together/);
 });
 
-test('a crash is not praised for one request, in a run in which nothing failed', () => {
+test('a crash is not praised for one request, in a run in which nothing failed', { tags: 'slow' }, () => {
   const { text } = explained(
     [
       'at: 3s, action: crash, target: m3',
@@ -112,7 +117,7 @@ test('a crash is not praised for one request, in a run in which nothing failed',
   expect(text).not.toMatch(/helps|not harmless|one request/);
 });
 
-test('a restart is not blamed for the random length of a later election', () => {
+test('a restart is not blamed for the random length of a later election', { tags: 'slow' }, () => {
   const { text, effects } = explained(
     [
       'at: 3s, action: restart, target: m3, version: "3.6"',
@@ -127,7 +132,7 @@ test('a restart is not blamed for the random length of a later election', () => 
   expect(text).not.toMatch(/not harmless|not significantly/);
 });
 
-test('a step that never took effect is not blamed for what it would do alone', () => {
+test('a step that never took effect is not blamed for what it would do alone', { tags: 'slow' }, () => {
   const { text } = explained(
     [
       'at: 3s, action: crash, target: m3',

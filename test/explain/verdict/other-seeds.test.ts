@@ -29,7 +29,9 @@ test('a fault that slows this run down is still blamed', async () => {
   expect(text).toContain('caused a higher latency');
 });
 
-test('a slow call long after the faults is not blamed on them, if the run without faults has such calls too', async () => {
+test('a slow call long after the faults is not blamed on them, if the run without faults has such calls too', {
+  tags: 'slow',
+}, async () => {
   const scenario = JSON.stringify({
     name: 'stray',
     cluster: { members: 3, leader: 'm1', apiservers: 1 },

@@ -20,7 +20,9 @@ function causeOf(faults: readonly string[], set: Readonly<Record<string, string>
   return explainRun(scenario, { cache: false }).verdict.cause!;
 }
 
-test('the restart that restores the quorum is said to end the outage, and its cost comes second', () => {
+test('the restart that restores the quorum is said to end the outage, and its cost comes second', {
+  tags: 'slow',
+}, () => {
   const cause = causeOf([
     'at: 3s, action: crash, target: m2',
     'at: 4s, action: crash, target: m3',
@@ -40,7 +42,7 @@ test('a remedy that is blamed for a few failures gets its credit first', () => {
   expect(cause).toMatch(/transfer to m2 \(at 8 s\) helps: without it, \d+ successful requests .* caused the failure/);
 });
 
-test('a power loss that makes slow requests fail does not help', () => {
+test('a power loss that makes slow requests fail does not help', { tags: 'slow' }, () => {
   const powerOff = (member: string, length: string): string =>
     `at: 2s, action: power-off, target: ${member}, for: ${length}`;
   const cause = causeOf([powerOff('m1', '3s'), powerOff('m2', '60s'), powerOff('m3', '65s')], {

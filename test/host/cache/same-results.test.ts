@@ -74,7 +74,9 @@ function filesOf({ state, setting }: History, { n, recorded }: History['sweeps']
   return { 'counting.mjs': balancer, ...state.files, ...setting(n), 'calls.jsonl': recording(recorded) };
 }
 
-test('sweep results are byte-identical regardless of caching, run order and number of jobs', async () => {
+test('sweep results are byte-identical regardless of caching, run order and number of jobs', {
+  tags: 'slow',
+}, async () => {
   const sometimes = new Sometimes('cached', 'edited', 'two jobs');
   const check = async (history: History): Promise<void> => {
     const folder = emptyFolder();

@@ -36,7 +36,8 @@ test('replay starts one thread for the variant, one for the invariant, and one f
 
 test('the next command in the same process sees that a file has changed', async () => {
   const folder = folderWithPlugIns();
-  const check = () => withThreadCount('etcdsim check --invariant mine.mjs --runs 0 --core-runs 1 --seed 1 --jobs 1', folder);
+  const check = () =>
+    withThreadCount('etcdsim check --invariant mine.mjs --runs 0 --core-runs 1 --seed 1 --jobs 1', folder);
   expect(await check()).toMatchObject({ exitCode: 0, threads: 2 });
   writeFileSync(join(folder, 'mine.mjs'), 'export default 5;');
   expect(await check()).toMatchObject({ exitCode: 2, threads: 1, stderr: expect.stringContaining('mine.mjs') });

@@ -30,7 +30,9 @@ async function runAll(jobs: Iterable<CollectingJob>, options: ExecutorOptions, o
 describe('the job executor', () => {
   const { signal } = new AbortController();
 
-  test('returns the same results whether jobs run on the main thread, in worker threads or both', async () => {
+  test('returns the same results whether jobs run on the main thread, in worker threads or both', {
+    tags: 'slow',
+  }, async () => {
     const here = await runAll(JOBS, { threads: 1 });
     expect(here).toMatchObject(JOBS.map(() => ({ metrics: { operations: { value: 20 } } })));
     for (const inlineMs of [0, 0.001, 1e9]) expect(await runAll(JOBS, { threads: 2, signal, inlineMs })).toEqual(here);

@@ -18,6 +18,6 @@ test('inspectQuorums() detects whether a variant uses majority quorums', async (
   expect(await inspect('return members.length >= 3;')).toBe('isCommitQuorum');
 });
 
-test("inspectQuorums() times out if a variant's decision never returns", async () => {
+test("inspectQuorums() times out if a variant's decision never returns", { tags: 'slow' }, async () => {
   await expect(inspect('for (;;);', 2000)).rejects.toThrow(/mine\.mjs.*did not return/s);
 });

@@ -113,7 +113,7 @@ describe('a sweep with a plug-in', () => {
   const options = { text: SCENARIO, fileName: 'test.yaml', version: 'test', replications: 3, plugIns: [sticky] };
   const axes = [{ path: 'client.balancer', values: ['round-robin', 'sticky'] }];
 
-  it('gives the same rows with one thread as with two', async () => {
+  it('gives the same rows with one thread as with two', { tags: 'slow' }, async () => {
     const one = await runSweep({ ...options, axes, jobs: 1 });
     const two = await runSweep({ ...options, axes, jobs: 2 });
     expect(two.rows).toEqual(one.rows);
@@ -185,7 +185,7 @@ describe('a faulty plug-in is reported', () => {
     expect(verdicts.filter(({ result }) => result === 'failed').map((verdict) => verdict.rule)).toEqual([rule]);
   });
 
-  it('if its pick() never returns', async () => {
+  it('if its pick() never returns', { tags: 'slow' }, async () => {
     await expect(checkBalancerFile(`${BAD}endless.js`, {}, PATIENCE_MS)).rejects.toThrow(
       /endless\.js: \[B5\] pick did not return for 2 s/,
     );

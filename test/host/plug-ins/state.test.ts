@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { emptyFolder, invoke } from '../../cli/invoke.ts';

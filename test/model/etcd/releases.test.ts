@@ -35,7 +35,7 @@ describe('etcd 3.6', () => {
     expect(resolved(WRITES).cluster.members[0]).toMatchObject({ version: '3.6', raft: { snapshotCount: 10_000 } });
   });
 
-  it('has about a tenth more write throughput than 3.5, and uses less memory', () => {
+  it('has about a tenth more write throughput than 3.5, and uses less memory', { tags: 'slow' }, () => {
     const measured = ['3.5', '3.6'].map((version) => {
       const { metrics } = runScenario(resolved(WRITES, { 'cluster.version': version }), OPTIONS).result;
       return { throughput: metrics.throughput!.value, memory: metrics.memory_m1!.value };

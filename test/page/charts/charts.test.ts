@@ -40,7 +40,7 @@ faults: [{ at: 1s, action: pause, target: m3, for: 1400ms }]`;
     await expect.poll(() => plot.locator('[aria-label="y-axis tick label"] text').count()).toBe(2);
   });
 
-  test('describe the request under the pointer, and seek to the time that is clicked', async () => {
+  test('describe the request under the pointer, and seek to the time that is clicked', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser);
     const dots = chart(page, 'Request latency');
     const box = (await dots.boundingBox())!;
@@ -65,7 +65,7 @@ faults: [{ at: 1s, action: pause, target: m3, for: 1400ms }]`;
     expect(troubles).toEqual([]);
   });
 
-  test('show two compared runs with the same time axis', async () => {
+  test('show two compared runs with the same time axis', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByText('compare with …').click();
     await page.getByRole('option').first().click();
@@ -80,7 +80,7 @@ faults: [{ at: 1s, action: pause, target: m3, for: 1400ms }]`;
     expect(troubles).toEqual([]);
   });
 
-  test('are saved as self-contained SVG and PNG files, even if names contain HTML', async () => {
+  test('are saved as self-contained SVG and PNG files, even if names contain HTML', { tags: 'slow' }, async () => {
     const text = `name: "<script>alert(1)</script>"
 workload: { kind: sequential, operations: put, count: 30 }
 cluster: { members: [{ name: "m<b>1" }, { name: m2 }, { name: m3 }] }
@@ -118,7 +118,7 @@ stop: { after: 10s }
     expect(troubles).toEqual([]);
   });
 
-  test('are not redrawn while the user scrubs through a run of 300,000 requests', async () => {
+  test('are not redrawn while the user scrubs through a run of 300,000 requests', { tags: 'slow' }, async () => {
     const text = `name: large
 workload: { kind: open-loop, operations: sget, rate: 20000/s, count: 300000 }
 stop: { after: 1m }

@@ -41,7 +41,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('plays its run and shows the latency CDF', async () => {
+  test('plays its run and shows the latency CDF', { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'run.html');
     await invoke('run', 'hello', ...SMALL, '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -51,7 +51,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('runs its embedded plug-ins and produces the same metrics as the CLI', async () => {
+  test('runs its embedded plug-ins and produces the same metrics as the CLI', { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'plug-ins.html');
     const own = ['--balancer', 'examples/sticky-balancer.js', '--fault', 'examples/flapping-fault.js'];
     const { stdout } = await invoke('run', 'hello', ...SMALL, ...own, '--format', 'json', '--report', file);
@@ -64,7 +64,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(await page.locator('h1').textContent()).toContain('sticky');
   });
 
-  test("links from a sweep's table to a single run and back", async () => {
+  test("links from a sweep's table to a single run and back", { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'sweep.html');
     await invoke('sweep', 'hello', ...SMALL, '--vary', 'network.members.egress.delay=0ms,25ms', '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -76,7 +76,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test("shows a sweep's failed assertion first, and links to the failing replication", async () => {
+  test("shows a sweep's failed assertion first, and links to the failing replication", { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'failed.html');
     const jitter = ['--set', 'network.members.egress.jitter=5ms', '--set', 'workload.count=5'];
     const args = [...jitter, '--replications', '6', '--expect', 'put_latency > 1s', '--report', file];
@@ -102,7 +102,9 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test("names both builds above a run that is opened from another build's results, and omits the stored value", async () => {
+  test("names both builds above a run that is opened from another build's results, and omits the stored value", {
+    tags: 'slow',
+  }, async () => {
     const out = emptyFolder();
     const file = join(emptyFolder(), 'stored.html');
     const released = 'test/released/1.11.0-a154aeda';
@@ -119,7 +121,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test("shows a run's failed assertion and replication number", async () => {
+  test("shows a run's failed assertion and replication number", { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'failed.html');
     await invoke('run', 'hello', ...SMALL, '--replication', '3', '--expect', 'operations > 20', '--report', file);
     const { page } = await open(browser, { file });
@@ -137,7 +139,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(await reader.page.locator('.failed-assertion').textContent()).toMatch(/^Failed: operations > 20/);
   });
 
-  test('shows the violation of a counterexample', async () => {
+  test('shows the violation of a counterexample', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
@@ -149,7 +151,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test("lists a counterexample's mistake among the events of its playback", async () => {
+  test("lists a counterexample's mistake among the events of its playback", { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'commits-older-terms', '--out', folder, '--report', file);
@@ -179,7 +181,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(x + width).toBeLessThan(1024);
   });
 
-  test('shows the cause that the CLI found, and updates it when the balancer changes', async () => {
+  test('shows the cause that the CLI found, and updates it when the balancer changes', { tags: 'slow' }, async () => {
     const file = join(emptyFolder(), 'cause.html');
     const { stdout } = await invoke('run', 'balancer-lost-third', '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -192,7 +194,9 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('gives each damaging step of a plan a line of its own, and marks a removal as one', async () => {
+  test('gives each damaging step of a plan a line of its own, and marks a removal as one', {
+    tags: 'slow',
+  }, async () => {
     const file = join(emptyFolder(), 'plan.html');
     await invoke('run', 'test/analysis/judging/experiments/plans/move.yaml', '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -208,7 +212,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('shows the recording of a long run, and reruns it only on request', async () => {
+  test('shows the recording of a long run, and reruns it only on request', { tags: 'slow' }, async () => {
     const text = readFileSync(new URL('../../../scenarios/hello.yaml', import.meta.url), 'utf8');
     const ran = simulate({ text, replication: 0, version: '', record: true });
     if (ran.kind !== 'ran' || ran.recording === undefined) throw new Error('expected a run');
@@ -231,7 +235,9 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     await expect.poll(heard).toContain(JSON.stringify(result.metrics));
   });
 
-  test('produces exactly the same metrics as Node, in ten scenarios and with the forecaster', async () => {
+  test('produces exactly the same metrics as Node, in ten scenarios and with the forecaster', {
+    tags: 'slow',
+  }, async () => {
     const file = join(emptyFolder(), 'ten.html');
     const scenarios = TEN.map((name) =>
       readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), 'utf8'),

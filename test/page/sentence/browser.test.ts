@@ -18,7 +18,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
   const hasDraft = (url: URL): boolean => url.hash.includes('/draft-');
   const says = (page: Page, text: string | RegExp) => sentence(page).filter({ hasText: text }).waitFor();
 
-  test('dragging a number updates the summary', async () => {
+  test('dragging a number updates the summary', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     const before = await answer(page);
     const box = (await distance(page).boundingBox())!;
@@ -32,7 +32,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('a number can be typed, or changed with an arrow key', async () => {
+  test('a number can be typed, or changed with an arrow key', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await distance(page).click();
     await page.keyboard.type('12');
@@ -53,7 +53,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('a balancer can be selected with the keyboard', async () => {
+  test('a balancer can be selected with the keyboard', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'round robin' }).focus();
     await page.keyboard.press('Enter');
@@ -67,7 +67,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('a fault can be added and removed', async () => {
+  test('a fault can be added and removed', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'add …' }).click();
     await page.getByRole('option', { name: /^the leader hangs/ }).click();
@@ -77,7 +77,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('the sentence shows both balancers while they are being compared', async () => {
+  test('the sentence shows both balancers while they are being compared', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'by pick leader' }).click();
@@ -87,7 +87,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('an edit changes both sides of a suggested comparison, even after a reload', async () => {
+  test('an edit changes both sides of a suggested comparison, even after a reload', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'by pick leader' }).click();
@@ -105,7 +105,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('the summary lists the settings that differ from the pinned run', async () => {
+  test('the summary lists the settings that differ from the pinned run', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'whatever I change next' }).click();
@@ -117,7 +117,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('an error in the YAML is shown on its line and can be corrected', async () => {
+  test('an error in the YAML is shown on its line and can be corrected', { tags: 'slow' }, async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     const line = page.locator('.cm-line', { hasText: 'balancer: round-robin' });
@@ -136,7 +136,7 @@ describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('an open menu and the editor have no serious accessibility violations', async () => {
+  test('an open menu and the editor have no serious accessibility violations', { tags: 'slow' }, async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     await page.locator('.cm-content').waitFor();

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /*
  * Checks that the end of a run does not decide a comparison. The winners that `sweep` and `compare` name for drawn pairs of designs
  * are held against what happens to the same requests in a longer run.

@@ -24,7 +24,7 @@ describe('a drawn Kubernetes cluster heals and loses no work', () => {
     expectToHeal({ ...scenario, faults });
   });
 
-  test('in 50 scenarios per seed', { tags: 'long', timeout: LONG_DEADLINE_MS * PROPERTY_TIMES }, () => {
+  test('in 50 scenarios per seed', { tags: 'slow', timeout: LONG_DEADLINE_MS * PROPERTY_TIMES }, () => {
     const metrics = [
       'rollout',
       'leases_lost',
@@ -54,7 +54,7 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
   };
   const delayed = (delay: string) => ({ members: { egress: { delay } } });
 
-  test('finishes a rollout soon after its controller manager has failed over', () => {
+  test('finishes a rollout soon after its controller manager has failed over', { tags: 'slow' }, () => {
     const value = expectToHeal({
       cluster: STACKED,
       workload: { kind, nodes: 20, deployments: 1, replicas: 200, 'roll-out-at': '1s', 'lease-holders': 1 },
@@ -64,7 +64,7 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     expect(value('rollout')).toBeLessThan(60);
   });
 
-  test('finishes a rollout whose new pods first appear in a relist', () => {
+  test('finishes a rollout whose new pods first appear in a relist', { tags: 'slow' }, () => {
     const value = expectToHeal({
       seed: 3,
       cluster: { leader: 'm1' },
@@ -74,7 +74,7 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     expect(value('watch_cache_restarts')).toBeGreaterThan(0);
   });
 
-  test('applies a burst of delayed watch events in order', () => {
+  test('applies a burst of delayed watch events in order', { tags: 'slow' }, () => {
     expectToHeal({
       seed: 87,
       cluster: STACKED,
@@ -93,7 +93,7 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     expect(value('pod_start_count')).toBe(80);
   });
 
-  test('leaves a pod on its node if the binding is retried', () => {
+  test('leaves a pod on its node if the binding is retried', { tags: 'slow' }, () => {
     expectToHeal({
       cluster: { leader: 'm1' },
       network: delayed('30ms'),

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /*
  * Checks that no comparison of small Kubernetes clusters turns on the phase of a timer. docs/internals/kubernetes.md lists the timers.
  *

@@ -64,20 +64,24 @@ const CASES = workloads.flatMap(({ kind }) => [
   { kind, condition: 'with a crash', faults: [CRASH] },
 ]);
 
-test.each(CASES)('the figure of $kind $condition shows the failures of the verdict', async ({ kind, faults }) => {
-  const [file, out] = [join(emptyFolder(), 'run.yaml'), emptyFolder()];
-  writeFileSync(file, scenarioOf(kind, faults));
-  const { exitCode, stdout, stderr } = await invoke('run', file, '--out', out, '--jobs', '1');
-  expect(exitCode, stderr).toBe(0);
+test.each(CASES)(
+  'the figure of $kind $condition shows the failures of the verdict',
+  { tags: 'slow' },
+  async ({ kind, faults }) => {
+    const [file, out] = [join(emptyFolder(), 'run.yaml'), emptyFolder()];
+    writeFileSync(file, scenarioOf(kind, faults));
+    const { exitCode, stdout, stderr } = await invoke('run', file, '--out', out, '--jobs', '1');
+    expect(exitCode, stderr).toBe(0);
 
-  const [, verdict = ''] = stdout.replace(/\s+/g, ' ').split('Observed:');
-  const failures = failuresInVerdict(verdict);
-  const noun = kind === 'kubernetes' ? 'API calls' : 'etcd requests';
-  for (const name of ['run.svg', 'paper.svg']) {
-    const title = />Failed (?:or unanswered )?([^<]*)</.exec(contentOf(out)[name]!)?.[1];
-    expect(title).toBe(kind === 'idle' ? undefined : `${noun}: ${countText(failures)}`);
-  }
-});
+    const [, verdict = ''] = stdout.replace(/\s+/g, ' ').split('Observed:');
+    const failures = failuresInVerdict(verdict);
+    const noun = kind === 'kubernetes' ? 'API calls' : 'etcd requests';
+    for (const name of ['run.svg', 'paper.svg']) {
+      const title = />Failed (?:or unanswered )?([^<]*)</.exec(contentOf(out)[name]!)?.[1];
+      expect(title).toBe(kind === 'idle' ? undefined : `${noun}: ${countText(failures)}`);
+    }
+  },
+);
 
 test("the figure in a start-up's report shows the requests to etcd, and their failures", () => {
   const run = recorded(scenarioOf('kube-apiserver-init', [CRASH]));

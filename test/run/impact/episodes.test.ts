@@ -72,7 +72,7 @@ test.each([
   ['alone', []],
   ['beside harmless steps', ['{ at: 10s, action: compact, target: m2, every: 9s }']],
   ['beside a frequent step', ['{ at: 6s, action: compact, target: m1, every: 1s }']],
-])('there is no recovery from packet loss that never ends, %s', { tags: 'long' }, (_, steps) => {
+])('there is no recovery from packet loss that never ends, %s', { tags: 'slow' }, (_, steps) => {
   for (const seed of range(1, 9)) {
     const { recovery } = metricsOf([LASTING_LOSS, ...steps], { seed: String(seed) });
     expect([recovery.value > 5, recovery.isLowerBound], `seed ${seed}`).toEqual([true, true]);

@@ -26,7 +26,7 @@ function passing(faults: readonly string[], replications: number): readonly numb
   });
 }
 
-test('a lossy cluster recovers from a leader crash within 15 s in every replication', () => {
+test('a lossy cluster recovers from a leader crash within 15 s in every replication', { tags: 'slow' }, () => {
   expect(passing([CRASH], 10)).toEqual(range(10));
 });
 
@@ -36,7 +36,7 @@ test.each([
   ['more packet loss', ['{ at: 6s, action: packet-loss, target: m2, ratio: 3% }']],
   ['a lost quorum', ['{ at: 20s, action: crash, target: m2 }', '{ at: 20s, action: crash, target: m3 }']],
   ['stalls without a calm time between them', ['{ at: 20s, every: 3s, action: pause, target: leader, for: 300ms }']],
-])('no replication recovers within 15 s from a crash and %s', (_, faults) => {
+])('no replication recovers within 15 s from a crash and %s', { tags: 'slow' }, (_, faults) => {
   expect(passing([CRASH, ...faults], 4)).toEqual([]);
 });
 
@@ -78,6 +78,10 @@ test.each([
     'two steps',
     ['{ at: 3s, action: change-members, target: m3 }', '{ at: 6s, action: add-learner, target: m3, promote: true }'],
   ],
-])('a lossy cluster recovers from a replacement in %s, which leaves it with the same voters', (_, faults) => {
-  expect(passing(faults, 6)).toEqual(range(6));
-});
+])(
+  'a lossy cluster recovers from a replacement in %s, which leaves it with the same voters',
+  { tags: 'slow' },
+  (_, faults) => {
+    expect(passing(faults, 6)).toEqual(range(6));
+  },
+);

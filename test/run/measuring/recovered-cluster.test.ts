@@ -98,11 +98,13 @@ stop: { after: 40s }
   const RECOVERY_GATE: Assertion = { text: 'recovery < 15s', metric: 'recovery', comparison: '<', limit: 15 };
   const recoveriesOf = (set: Settings) => runsOf(LEASES, set, 6).map(({ metrics }) => metrics['recovery']!);
 
-  test('passes if the leader was down for 5 s, although keep-alives take an extra hop afterwards', () => {
+  test('passes if the leader was down for 5 s, although keep-alives take an extra hop afterwards', {
+    tags: 'slow',
+  }, () => {
     expect(failedRuns(RECOVERY_GATE, runsOf(LEASES, {}, 6)).map(({ finding }) => finding)).toEqual([]);
   });
 
-  test('does not grow with the length of a run that holds leases', () => {
+  test('does not grow with the length of a run that holds leases', { tags: 'slow' }, () => {
     expect(recoveriesOf({ 'stop.after': '80s' })).toEqual(recoveriesOf({}));
   });
 

@@ -57,7 +57,7 @@ describe('a warm-up', () => {
     expect(figures()('wait_mean')! / first('wait_mean')!).toBeGreaterThan(1.1);
   });
 
-  it('is the same with any number of workers', async () => {
+  it('is the same with any number of workers', { tags: 'slow' }, async () => {
     const text = `${LEARNING}\nwarm-up: auto\nsweep: { axes: { workload.rate: [20/s, 50/s] }, replications: 2 }`;
     const options = { text, fileName: 'learning.yaml', version: 'test' };
     const [one, two] = await Promise.all([runSweep({ ...options, jobs: 1 }), runSweep({ ...options, jobs: 2 })]);
@@ -163,7 +163,7 @@ test("a simulated queue has exactly the waiting times that Lindley's recursion p
 });
 
 describe("the 95 % confidence interval of a queue's waiting time", () => {
-  test('covers the true value in 93 to 97 % of 1000 experiments', () => {
+  test('covers the true value in 93 to 97 % of 1000 experiments', { tags: 'slow' }, () => {
     const share = coverage('mm1', 1000);
     expect(share).toBeGreaterThanOrEqual(0.93);
     expect(share).toBeLessThanOrEqual(0.97);

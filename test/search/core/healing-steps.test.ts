@@ -37,7 +37,7 @@ test('a vote for an older log is a key event, and no other vote is', () => {
 });
 
 test('a safety violation shrinks to a few ordinary steps, although healing alone would cause it', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const { found } = await explore({ seed: '1', mutant, runs: 0 });
   const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });
@@ -45,7 +45,7 @@ test('a safety violation shrinks to a few ordinary steps, although healing alone
   expect(counterexample.steps.length).toBeLessThanOrEqual(15);
 });
 
-test('a liveness violation keeps its healing', { tags: 'long' }, async () => {
+test('a liveness violation keeps its healing', { tags: 'slow' }, async () => {
   const stuck = mutantNamed('postponed-reads-forgotten');
   const { found } = await explore({ seed: '1', mutant: stuck, runs: 0 });
   const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant: stuck });

@@ -21,7 +21,7 @@ describe.each(PRECAUTION_NAMES)('the precaution %s', (name) => {
     expect(runCoreSchedule({ ...schedule, settings: { ...schedule.settings, without: [] } }).violation).toBeUndefined();
   });
 
-  it('avoids a bug that the search otherwise finds', { tags: 'long' }, async () => {
+  it('avoids a bug that the search otherwise finds', { tags: 'slow' }, async () => {
     // These two rules would end the run before a read is stale.
     const { found } = await explore({ ...CORE_SEARCH, without: [name], waived: ['Read Quorum', 'Fresh Read Index'] });
     expect(found?.violation.property).toBe(stored(name).violation.property);
@@ -30,7 +30,7 @@ describe.each(PRECAUTION_NAMES)('the precaution %s', (name) => {
 
 it.each(['async-write-aba', 'inflight-bytes-leak'])(
   'the search finds the seeded bug %s',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (name) => {
     const { found } = await explore({ ...CORE_SEARCH, mutant: mutantNamed(name)! });
     expect(found).toBeDefined();

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { appendFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Study } from '../../../src/host/jobs/study.ts';

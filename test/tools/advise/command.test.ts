@@ -21,7 +21,7 @@ function file(text: string): string {
 }
 
 describe('`advise`', () => {
-  it('recommends moving the leader near the clients, and warns that faults are ignored', async () => {
+  it('recommends moving the leader near the clients, and warns that faults are ignored', { tags: 'slow' }, async () => {
     const out = join(emptyFolder(), 'advice');
     const path = file(FAR_LEADER);
     const report = join(emptyFolder(), 'advice.html');
@@ -43,7 +43,9 @@ describe('`advise`', () => {
     expect((await invoke('lint', join(out, 'advised.yaml'))).exitCode).toBe(0);
   });
 
-  it('with a distant witness, prefers new endpoints to a patched client and reports their effect under each other leader', async () => {
+  it('with a distant witness, prefers new endpoints to a patched client and reports their effect under each other leader', {
+    tags: 'slow',
+  }, async () => {
     const path = file(`
 name: witness
 cluster: { members: [m1, m2, far], leader: m1 }
@@ -62,7 +64,9 @@ stop: { after: 3s }
     expect(slowLeaders[0]).toMatchObject({ member: 'far', best: 'm1' });
   });
 
-  it('bases its advice on the leader with the highest latency if the scenario sets no leader', async () => {
+  it('bases its advice on the leader with the highest latency if the scenario sets no leader', {
+    tags: 'slow',
+  }, async () => {
     const path = file(FAR_LEADER.replace('leader: m3, ', ''));
     const args = ['advise', path, '--goal', 'latency', '--jobs', '1'];
     const { changes, slowLeaders, assumedLeader } = JSON.parse((await invoke(...args, '--format', 'json')).stdout);
@@ -83,7 +87,9 @@ stop: { after: 3s }
     expect(two.stdout).toBe(one.stdout);
   });
 
-  it('recommends shorter timeouts that stay above the measured fsyncs, and warns of a database that fills up', async () => {
+  it('recommends shorter timeouts that stay above the measured fsyncs, and warns of a database that fills up', {
+    tags: 'slow',
+  }, async () => {
     const path = file(`
 name: measured
 cluster:
@@ -100,7 +106,7 @@ stop: { after: 5s }
     expect(warnings).toEqual([expect.stringContaining('reaches its quota')]);
   });
 
-  it('prints trade-offs as JSON, and exits with 2 on bad input and 130 on an interrupt', async () => {
+  it('prints trade-offs as JSON, and exits with 2 on bad input and 130 on an interrupt', { tags: 'slow' }, async () => {
     const path = file(FAR_LEADER);
     const { stdout } = await invoke(
       'advise',
@@ -121,7 +127,9 @@ stop: { after: 5s }
   });
 });
 
-it('`advise` keeps the timeouts of a lossy cluster in which it counts no election, and fits on two screens', async () => {
+it('`advise` keeps the timeouts of a lossy cluster in which it counts no election, and fits on two screens', {
+  tags: 'slow',
+}, async () => {
   const lossy = `
 name: lossy
 cluster: { members: 3, leader: m1 }

@@ -86,7 +86,7 @@ describe('a cluster without any fault', () => {
       ['network.clients.line-rate'],
       { 'network.clients.line-rate': '1Mbit', 'workload.value-size': '10kB' },
     ],
-  ])('gets a fix for %s', async (_, symptom, paths, changes) => {
+  ])('gets a fix for %s', { tags: 'slow' }, async (_, symptom, paths, changes) => {
     const { status, before, cure, after } = await diagnosisOf(changes);
     expect(before.symptoms).toContain(symptom);
     expect({ status, symptoms: after?.symptoms }).toEqual({ status: 'cured', symptoms: [] });
@@ -146,6 +146,7 @@ describe('advise', () => {
 
   it.each(RUNS_ALL_TESTS ? cases : cases.slice(0, 1))(
     'recommends longer timeouts for a real cluster that kept losing its leader (seed %s, goal %s)',
+    { tags: 'slow' },
     async (seed, goal) => {
       const out = emptyFolder();
       const options = ['--seed', seed, '--goal', goal, '--jobs', '1', '--out', out, '--report', join(out, 'a.html')];
@@ -166,7 +167,7 @@ describe('advise', () => {
     },
   );
 
-  it('gives advice for an RTT of 6 s', async () => {
+  it('gives advice for an RTT of 6 s', { tags: 'slow' }, async () => {
     const options = ['--set', `${DELAY}=3s`, '--set', 'workload={kind: idle}', '--set', 'stop.after=9s', '--jobs', '1'];
     const { exitCode, stdout } = await invoke('advise', 'hello', ...options, '--goal', 'stability');
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining('--election-timeout=') });
@@ -188,7 +189,7 @@ describe('advise', () => {
     expect(stdout).toMatch(/Make the requests smaller.*exits\s+at\s+every\s+start/s);
   });
 
-  it('says what it tried if nothing fixes a cluster', async () => {
+  it('says what it tried if nothing fixes a cluster', { tags: 'slow' }, async () => {
     const { exitCode, stdout } = await invoke('advise', 'hello', '--set', `${DELAY}=2m`, '--jobs', '1');
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/unhealthy.*no leader.*Nothing that was tried fixes it: .*election\s+timeout/s);

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /*
  * Checks what `advise` predicts for drawn clusters, by sweeps with fresh seeds under the cluster's own workload. To check other or more
  * clusters, and to keep the numbers:

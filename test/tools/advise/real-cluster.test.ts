@@ -115,7 +115,9 @@ const SHORT = { heartbeatMs: 50, electionMs: 500 };
 describe('the commands of advise, on real etcd', {
   tags: ['etcd', 'etcdctl', 'bash', 'curl'],
 }, () => {
-  test('find members by their real names, stop at an unknown name, and handle a member that is down', async () => {
+  test('find members by their real names, stop at an unknown name, and handle a member that is down', {
+    tags: 'slow',
+  }, async () => {
     const members = await start(3);
     const scenario = await importedScenario();
     const [down, target] = members.filter((member) => member !== cluster.leader) as [RealMember, RealMember];
@@ -143,7 +145,7 @@ describe('the commands of advise, on real etcd', {
     expect(rollout).toMatchObject({ exitCode: 1, restarted: [], stderr: expect.stringContaining('no quorum') });
   });
 
-  test('stop a rolling restart if a member did not restart, with or without curl', async () => {
+  test('stop a rolling restart if a member did not restart, with or without curl', { tags: 'slow' }, async () => {
     const [{ url }] = (await start(3)) as [RealMember];
     const text = textFor({ kind: 'timeouts', timeouts: SHORT }, await importedScenario());
     const endpoint = `export ETCDCTL_ENDPOINTS=${url}`;
@@ -160,7 +162,7 @@ describe('the commands of advise, on real etcd', {
     expect(gone).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('has not come back') });
   });
 
-  test('roll out PreVote and then timeouts that are ten times shorter', async () => {
+  test('roll out PreVote and then timeouts that are ten times shorter', { tags: 'slow' }, async () => {
     const raft = { 'heartbeat-interval': '500ms', 'election-timeout': '5s' };
     const today = clusterOf({ version: '3.4', raft });
     const rollout = await restartRollout(runner(), today, { timeouts: SHORT, keepsLeader: true });
@@ -172,7 +174,9 @@ describe('the commands of advise, on real etcd', {
     for (const member of members) await until('a write', () => put(member).then(() => true));
   });
 
-  test('raise the request size limit only so far that a member can still restart after the largest request', async () => {
+  test('raise the request size limit only so far that a member can still restart after the largest request', {
+    tags: 'slow',
+  }, async () => {
     const today = clusterOf({ version: '3.4' });
     const fix = remediesOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
     const fixRollout = await restartRollout(runner(), today, { timeouts: undefined, keepsLeader: true });

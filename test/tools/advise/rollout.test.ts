@@ -11,7 +11,9 @@ const rolloutOf = (cluster: object, timeouts: typeof SHORT | undefined) =>
   restartRollout(runner(), clusterOf(cluster), { timeouts, keepsLeader: true });
 
 describe('the rollout of new timeouts', () => {
-  test('enables PreVote first if much shorter timeouts would otherwise leave the cluster without a leader', async () => {
+  test('enables PreVote first if much shorter timeouts would otherwise leave the cluster without a leader', {
+    tags: 'slow',
+  }, async () => {
     const { isSafe, steps, inOneStep } = await rolloutOf({ version: '3.4', raft: SLOW }, SHORT);
     expect(isSafe).toBe(true);
     expect(steps).toMatchObject([{ preVote: true, seeds: 10 }, { timeouts: SHORT }]);
@@ -20,7 +22,7 @@ describe('the rollout of new timeouts', () => {
     expect(inOneStep!.failed).toBeGreaterThan(0);
   });
 
-  test('takes one step for longer timeouts, and restarts the leader last', async () => {
+  test('takes one step for longer timeouts, and restarts the leader last', { tags: 'slow' }, async () => {
     const rollout = await rolloutOf({ version: '3.4' }, { heartbeatMs: 200, electionMs: 2000 });
     expect(rollout).toMatchObject({ order: 'leader-last', isSafe: true, steps: [{ unsafeSeeds: 0 }] });
   });
@@ -43,7 +45,7 @@ test('a leadership transfer is safe', async () => {
   expect(rollout.steps[0]!.leaderlessMs).toBeGreaterThan(0);
 });
 
-test('rolling out new endpoints fails API calls while the only API server restarts', async () => {
+test('rolling out new endpoints fails API calls while the only API server restarts', { tags: 'slow' }, async () => {
   const today = check({ ...clusterOf({}).document, workload: { kind: 'kubernetes', version: '1.20' } });
   const { isSafe, steps } = await endpointsRollout(runner(), today, ['m1', 'm2']);
   expect(isSafe).toBe(true);

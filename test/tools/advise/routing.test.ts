@@ -5,7 +5,9 @@ import { clusterOf, printed, sharedRunner } from './advised.ts';
 
 const runner = sharedRunner();
 
-it('if one of three members hangs, a third of the requests are lost unless the proxy avoids that member', async () => {
+it('if one of three members hangs, a third of the requests are lost unless the proxy avoids that member', {
+  tags: 'slow',
+}, async () => {
   const stacked = clusterOf({ members: 3, apiservers: 3, topology: 'stacked', leader: 'm1', distribution: 'talos' });
   const rows = await compareRoutings(runner(), stacked);
   const [local, all, service, ...proxies] = rows.map(({ lostRatios }) => lostRatios);

@@ -53,7 +53,7 @@ describe('evidence for shorter timeouts', () => {
 });
 
 test('the leader is less tolerant of a network outage than of a pause, because TCP backs off', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const { document, scenario } = clusterOf({});
   const [disk, process, network] = await measureStalls(runner(), document, {

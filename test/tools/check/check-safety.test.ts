@@ -72,7 +72,7 @@ describe('a custom invariant', () => {
 });
 
 describe('checking a variant', () => {
-  test('gives a counterexample that fails only with the unsafe variant', { tags: 'long' }, async () => {
+  test('gives a counterexample that fails only with the unsafe variant', { tags: 'slow' }, async () => {
     const { violation, counterexample } = await checkSafety({ variant: anyVote, runs: 0 }).catch((error) => error);
     expect(violation.property).toBe('Leader Completeness');
     expect(() => checkSchedule(counterexample.schedule, { variant: anyVote })).toThrow(violation.text);
@@ -144,7 +144,7 @@ describe('members that never sync their WAL', () => {
 });
 
 test('checkSafety reports a cluster that accepts writes but serves no linearizable reads', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const mute = { name: 'mute', summary: 'confirms no read', decisions: { isReadQuorum: () => false } };
   await expect(checkSafety({ variant: mute, runs: 3, coreRuns: 0 })).rejects.toThrow('no linearizable read answered');

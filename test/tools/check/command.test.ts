@@ -7,7 +7,7 @@ import { emptyFolder, typed } from '../../cli/invoke.ts';
 test.each([
   ['--runs 8 --core-runs 1600', undefined],
   ['--set cluster.raft.read-only-option=lease-based --set cluster.members=3', 'Linearizability'],
-])('check %s prints identical output with one thread and with three', async (args, violated) => {
+])('check %s prints identical output with one thread and with three', { tags: 'slow' }, async (args, violated) => {
   const check = async (jobs: number) =>
     (await typed(`etcdsim check ${args} --seed 1 --jobs ${jobs} --format json`, emptyFolder())).stdout;
   const alone = await check(1);
@@ -52,7 +52,9 @@ test('check --history and check --balancer warn about options that they ignore',
   expect(await ignoredBy('--history history.jsonl')).toEqual([]);
 });
 
-test('a passing check lists the stable-leader properties unless they are waived or the variant does not opt in', async () => {
+test('a passing check lists the stable-leader properties unless they are waived or the variant does not opt in', {
+  tags: 'slow',
+}, async () => {
   const folder = emptyFolder();
   for (const [name, optIn] of [
     ['plain', ''],
@@ -79,7 +81,9 @@ test('a passing check lists the stable-leader properties unless they are waived 
   });
 });
 
-test('a passing check prints a short summary with its precautions, and --details adds tables', async () => {
+test('a passing check prints a short summary with its precautions, and --details adds tables', {
+  tags: 'slow',
+}, async () => {
   const check = 'etcdsim check --runs 4 --seed 1 --jobs 1';
   const { stdout } = await typed(check, emptyFolder());
   expect(stdout.split('\n').length).toBeLessThanOrEqual(20);
@@ -88,7 +92,7 @@ test('a passing check prints a short summary with its precautions, and --details
   expect((await typed(`${check} --details`, emptyFolder())).stdout).toMatch(/distinct states.*Election Safety/s);
 });
 
-test('a waived property is not checked, and replay --fixed refuses to confirm its fix', async () => {
+test('a waived property is not checked, and replay --fixed refuses to confirm its fix', { tags: 'slow' }, async () => {
   const folder = emptyFolder();
   const check = 'etcdsim check --without keep-one-voter --core-runs 120 --seed 1 --jobs 1 --format json';
   expect(JSON.parse((await typed(check, folder)).stdout).counterexample.violation.property).toBe('No Panic');
@@ -105,14 +109,16 @@ test('a waived property is not checked, and replay --fixed refuses to confirm it
   });
 });
 
-test('check --time ends the search after both levels have run', async () => {
+test('check --time ends the search after both levels have run', { tags: 'slow' }, async () => {
   expect(await typed('etcdsim check --time 1s --seed 1 --jobs 1', emptyFolder())).toMatchObject({
     exitCode: 0,
     stdout: expect.stringMatching(/of complete members and \d+ runs of the Raft core/),
   });
 });
 
-test("the counterexample for Raft's Figure 8 replays as recorded, and passes with --fixed", async () => {
+test("the counterexample for Raft's Figure 8 replays as recorded, and passes with --fixed", {
+  tags: 'slow',
+}, async () => {
   const folder = emptyFolder();
   await typed('etcdsim check --mutant commits-older-terms --jobs 1', folder);
   const replay = 'etcdsim replay counterexamples/commits-older-terms.json';
@@ -136,7 +142,9 @@ test('replay compares the property, the time and the member of a violation, but 
   expect(await verdictWith({ property: 'Election Safety' })).toMatch(/^not the same as recorded/m);
 });
 
-test('replay --fixed rejects a Lease Ends counterexample that does not wait for leases to expire', async () => {
+test('replay --fixed rejects a Lease Ends counterexample that does not wait for leases to expire', {
+  tags: 'slow',
+}, async () => {
   const folder = emptyFolder();
   await typed('etcdsim check --mutant leases-never-expire --core-runs 0 --jobs 1', folder);
   const file = join(folder, 'counterexamples/leases-never-expire.json');
@@ -151,7 +159,7 @@ test('replay --fixed rejects a Lease Ends counterexample that does not wait for 
   expect(await typed(`etcdsim replay ${file}`, folder)).toMatchObject({ exitCode: 1, stdout: 'no violation\n' });
 });
 
-test('replay --fixed rejects a counterexample whose invariant has been renamed', async () => {
+test('replay --fixed rejects a counterexample whose invariant has been renamed', { tags: 'slow' }, async () => {
   const folder = emptyFolder();
   const write = (property: string, result: string) =>
     writeFileSync(
@@ -171,7 +179,9 @@ test('replay --fixed rejects a counterexample whose invariant has been renamed',
   });
 });
 
-test('the diagram of a stale read uses the same client names as the steps and the violation', async () => {
+test('the diagram of a stale read uses the same client names as the steps and the violation', {
+  tags: 'slow',
+}, async () => {
   const folder = emptyFolder();
   await typed('etcdsim check --mutant reads-served-locally --core-runs 0 --jobs 1', folder);
   const read = (ending: string) => readFileSync(join(folder, `counterexamples/reads-served-locally.${ending}`), 'utf8');
@@ -198,7 +208,9 @@ test.each([
   expect(await typed(`etcdsim check ${args}`, emptyFolder())).toMatchObject({ exitCode: 2, stdout: '' });
 });
 
-test("a mutant's counterexample shows the faulty commit, names its diagram, and ends with the result", async () => {
+test("a mutant's counterexample shows the faulty commit, names its diagram, and ends with the result", {
+  tags: 'slow',
+}, async () => {
   const folder = emptyFolder();
   const { stdout } = await typed(
     'etcdsim check --mutant commits-older-terms --runs 0 --core-runs 500 --jobs 1',

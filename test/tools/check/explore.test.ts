@@ -35,7 +35,7 @@ const OF_MEMBERS = [
   'client-pinned-to-a-partitioned-member',
 ];
 
-it('two searches with the same seed give identical results', async () => {
+it('two searches with the same seed give identical results', { tags: 'slow' }, async () => {
   const search = () => explore({ runs: 10, seed: 'twice' });
   expect(JSON.stringify(await search())).toBe(JSON.stringify(await search()));
 });
@@ -52,22 +52,28 @@ describe('seeded bugs', () => {
     }
   });
 
-  it.each([...QUICK, ...OF_MEMBERS])('%s is found, and replays to the same violation', async (name) => {
-    const mutant = mutantNamed(name)!;
-    const { found } = await explore({ seed: '1', mutant, ...(OF_MEMBERS.includes(name) && { coreRuns: 0 }) });
-    const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });
-    const { violation, steps } = counterexample;
-    expect(steps.length).toBeLessThanOrEqual(30);
-    const file = JSON.stringify(counterexample);
-    const read = readCounterexample(file);
-    if (typeof read === 'string') throw new Error(read);
-    const runs = [replaySchedule(read.schedule, { mutant }), replaySchedule(read.schedule, { mutant })];
-    for (const run of runs) expect(run.violation).toEqual(violation);
-    for (const draw of [spaceTimeSvg, mermaidText, shivizLog]) expect(draw(runs[0]!)).toBe(draw(runs[1]!));
-    expect(spaceTimeSvg(runs[0]!)).toContain(`violated: ${violation!.property}`);
-  });
+  it.each([...QUICK, ...OF_MEMBERS])(
+    '%s is found, and replays to the same violation',
+    { tags: 'slow' },
+    async (name) => {
+      const mutant = mutantNamed(name)!;
+      const { found } = await explore({ seed: '1', mutant, ...(OF_MEMBERS.includes(name) && { coreRuns: 0 }) });
+      const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });
+      const { violation, steps } = counterexample;
+      expect(steps.length).toBeLessThanOrEqual(30);
+      const file = JSON.stringify(counterexample);
+      const read = readCounterexample(file);
+      if (typeof read === 'string') throw new Error(read);
+      const runs = [replaySchedule(read.schedule, { mutant }), replaySchedule(read.schedule, { mutant })];
+      for (const run of runs) expect(run.violation).toEqual(violation);
+      for (const draw of [spaceTimeSvg, mermaidText, shivizLog]) expect(draw(runs[0]!)).toBe(draw(runs[1]!));
+      expect(spaceTimeSvg(runs[0]!)).toContain(`violated: ${violation!.property}`);
+    },
+  );
 
-  it('the counterexample for a snapshot bug names snapshot-count and shows the snapshot near the top of the diagram', async () => {
+  it('the counterexample for a snapshot bug names snapshot-count and shows the snapshot near the top of the diagram', {
+    tags: 'slow',
+  }, async () => {
     const mutant = mutantNamed('watch-skips-a-snapshot');
     const { found } = await explore({ seed: '1', mutant, coreRuns: 0 });
     const { counterexample, replayed } = await counterexampleOf(found!, { version: 'test', mutant });
@@ -81,7 +87,7 @@ describe('seeded bugs', () => {
   // A mutant that is wrongly labelled equivalent may fail only after thousands of runs, so ETCDSIM_ALL_TESTS runs the whole default search.
   it.each(mutants.filter(({ equivalent }) => equivalent))(
     'the equivalent change $name causes no violation',
-    { timeout: 1_800_000 },
+    { tags: 'slow', timeout: 1_800_000 },
     async (mutant) => {
       const { found } = await explore({ mutant, seed: '1', runs: RUNS_ALL_TESTS ? undefined : 12 });
       expect(found?.violation).toBeUndefined();

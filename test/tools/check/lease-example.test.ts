@@ -29,7 +29,7 @@ describe.each(CASES)('a stale read because $name', ({ counterexample }) => {
     expect(stderr).toBe('the same as recorded\n');
   });
 
-  test("is gone with today's example, which replay accepts with a note", async () => {
+  test("is gone with today's example, which replay accepts with a note", { tags: 'slow' }, async () => {
     const { stdout, stderr } = await typed('etcdsim replay found.json', folderWith(counterexample, EXAMPLE));
     expect(stdout).toBe('no violation\n');
     expect(stderr).toMatch(/^note: the example \S+ has changed since etcdsim 1\.8\.0/);

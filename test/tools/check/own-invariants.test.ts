@@ -160,7 +160,7 @@ describe('the type of an event', () => {
   });
 });
 
-test('replay needs the invariant of a counterexample from a test, and says so first', { tags: 'long' }, async () => {
+test('replay needs the invariant of a counterexample from a test, and says so first', { tags: 'slow' }, async () => {
   const folder = emptyFolder();
   const { counterexample } = Object(errorOf(onTerm((term) => assert(term < 3, 'too high'))));
   writeFileSync(join(folder, 'found.json'), JSON.stringify(counterexample));

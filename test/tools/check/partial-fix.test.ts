@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 
 /* A fix that covers only the counterexample's cluster does not pass `replay --fixed`. */
 

@@ -78,7 +78,7 @@ describe('the real etcd-io/raft', { tags: 'go' }, () => {
     expect(await invoke('replay', file, '--raft', changed, '--safety-only', '--fixed')).toMatchObject({ exitCode: 2 });
   });
 
-  it('reveals a change to the port that violates no invariant', async () => {
+  it('reveals a change to the port that violates no invariant', { tags: 'slow' }, async () => {
     const spy = vi.spyOn(Progress.prototype, 'canBumpCommit').mockReturnValue(false);
     onTestFinished(() => spy.mockRestore());
     const search = { seed: '1', runs: 0, coreRuns: 50, raft };
@@ -111,7 +111,7 @@ describe('the real etcd-io/raft', { tags: 'go' }, () => {
       }));
 
     // The optimisation differs from the port within 10 runs. A lost context would end the first election.
-    it('a library with harmless changes passes', async () => {
+    it('a library with harmless changes passes', { tags: 'slow' }, async () => {
       const { exitCode, stdout } = await search(changedBy('optimisation', 'own-context', 'print'), 20);
       expect(stdout).toMatch(/drove every run.*no violation in 20 runs of the Raft core/s);
       expect(exitCode).toBe(0);
@@ -134,7 +134,9 @@ describe('the real etcd-io/raft', { tags: 'go' }, () => {
       expect(exitCode).toBe(0);
     });
 
-    it('omitting the flag reports a harmless optimisation as a difference from the port', async () => {
+    it('omitting the flag reports a harmless optimisation as a difference from the port', {
+      tags: 'slow',
+    }, async () => {
       const { stdout } = await check(changedBy('optimisation'), emptyFolder());
       expect(JSON.parse(stdout).counterexample.violation.property).toBe(SAME_AS_LIBRARY);
     });
@@ -143,7 +145,7 @@ describe('the real etcd-io/raft', { tags: 'go' }, () => {
     it.each<[Change, RegExp]>([
       ['stale-read', /violated: Linearizability.*\n.*may serve its read/],
       ['panic', /violated: No Panic.*\n.*m\d panics: error scanning unapplied entries/],
-    ])('the %s bug yields a short, replayable counterexample', async (change, violation) => {
+    ])('the %s bug yields a short, replayable counterexample', { tags: 'slow' }, async (change, violation) => {
       const [changed, out] = [changedBy(change, 'optimisation'), emptyFolder()];
       const { exitCode, stdout } = await search(changed, 1000, '--out', out);
       const file = counterexampleIn(out);

@@ -46,7 +46,7 @@ describe('a counterexample with a mutant', () => {
     });
   });
 
-  test('that no longer fails still shows what was recorded, and is no regression test', async () => {
+  test('that no longer fails still shows what was recorded, and is no regression test', { tags: 'slow' }, async () => {
     const folder = folderWith({ ...withoutSteps(recorded), stepTimes: undefined });
     const { exitCode, stdout, stderr } = await typed('etcdsim replay found.json', folder);
     expect([exitCode, stdout]).toEqual([1, 'no violation\n']);
@@ -82,7 +82,9 @@ describe.each([
     return folder;
   }
 
-  test('fails after an edit that leaves the bug, and the printed command replays the violation', async () => {
+  test('fails after an edit that leaves the bug, and the printed command replays the violation', {
+    tags: 'slow',
+  }, async () => {
     const folder = await searched();
     write(join(folder, 'mine.mjs'), `${bug} /* edited */`);
     const bySteps = await typed('etcdsim replay found.json --fixed', folder);
@@ -95,7 +97,7 @@ describe.each([
     expect(await typed('etcdsim replay stale.json --fixed --jobs 2', folder)).toEqual(bySearch);
   });
 
-  test('does not pass if Ctrl-C stops the short search', async () => {
+  test('does not pass if Ctrl-C stops the short search', { tags: 'slow' }, async () => {
     const folder = await searched();
     write(join(folder, 'fixed.mjs'), fix);
     const { exitCode, stderr } = await inFolder(folder, () =>
@@ -104,7 +106,7 @@ describe.each([
     expect([exitCode, stderr.includes('passed')], stderr).toEqual([130, false]);
   });
 
-  test('passes once it is fixed, unless the unedited variant passes too', async () => {
+  test('passes once it is fixed, unless the unedited variant passes too', { tags: 'slow' }, async () => {
     const folder = await searched();
     write(join(folder, 'fixed.mjs'), fix);
     const { exitCode, stderr } = await typed('etcdsim replay found.json --variant ./fixed.mjs --fixed', folder);

@@ -9,8 +9,8 @@ import { SEEDS } from '../../seeds.ts';
 /* npm run test:safety. A failure prints the shrunk schedule in words. */
 
 describe.each(SEEDS)("Raft's safety properties hold, and the cluster recovers (seed %i)", (seed) => {
-  // `npm test` searches with seed 1, and the long tests with the others.
-  const options = { tags: seed === 1 ? [] : ['long'] };
+  // `npm test` searches with seed 1, and the full run with the others.
+  const options = { tags: seed === 1 ? [] : ['slow'] };
 
   test('in the Raft core, in every situation that the search counts', options, async () => {
     const { levels } = await checkSafety({ seed, runs: 0, coreRuns: 1000 });

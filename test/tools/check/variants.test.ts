@@ -48,7 +48,9 @@ describe('the example variants', () => {
     expect(await violated(settings)).toBe(property);
   });
 
-  test('lease-guard passes without clock drift, and fails if it forgets its wait in a restart', async () => {
+  test('lease-guard passes without clock drift, and fails if it forgets its wait in a restart', {
+    tags: 'slow',
+  }, async () => {
     const [folder, right] = [emptyFolder(), `${EXAMPLES}lease-guard.js`];
     const passed = await typed(
       `etcdsim check --variant "${right}" --without-fault clock-drift --runs 10 --seed 1 --jobs 1`,
@@ -81,7 +83,9 @@ describe('the example variants', () => {
     expect([await propertyWith(right), await propertyWith(wrong)]).toEqual([undefined, 'Exclusive Leader Lease']);
   });
 
-  test('pass with a commit quorum below a majority if it intersects the election quorum', async () => {
+  test('pass with a commit quorum below a majority if it intersects the election quorum', {
+    tags: 'slow',
+  }, async () => {
     expect(await violated(quorums(4, 2, 2), 15)).toBeUndefined();
   });
 });
@@ -155,7 +159,9 @@ test('a lease that is renewed during its revocation, after a dropped membership 
 
 const STALE = "export default { name: 'mine', summary: 'reads locally', decisions: { readsLocally: () => true } };\n";
 
-test('replay rejects a changed or missing variant file unless --variant names a replacement', async () => {
+test('replay rejects a changed or missing variant file unless --variant names a replacement', {
+  tags: 'slow',
+}, async () => {
   const folder = emptyFolder();
   const file = join(folder, 'mine.mjs');
   const code = (decision: string): string => STALE.replace('readsLocally: () => true', decision);

@@ -22,7 +22,9 @@ async function compare(files: Readonly<Record<string, string>>, ...flags: readon
 const BOTH = { 'a.yaml': design('three', '{ members: 3 }'), 'b.yaml': design('five', '{ members: 5, disk: io2 }') };
 
 describe('compare, for designs', () => {
-  test('shows the differing settings, and both the benefit and the cost of five members', async () => {
+  test('shows the differing settings, and both the benefit and the cost of five members', {
+    tags: 'slow',
+  }, async () => {
     const { stdout, folder } = await compare(BOTH, '--drills', 'leader-dies,two-members-down', '--report', 'r.html');
     expect(stdout).toMatch(/^cluster\.members +3 +5$/m);
     expect(stdout).toMatch(/^zones of the members +a, b, c +a, b, c, a, b$/m);

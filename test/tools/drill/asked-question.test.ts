@@ -41,7 +41,7 @@ async function compared(scenarios: readonly string[], ...options: readonly strin
 describe('the loss of a zone', () => {
   const GATE = ['--expect', 'drill.zone-gone.no_writes < 5s', ...PINGS];
 
-  test('stops a cluster that is all in that zone', async () => {
+  test('stops a cluster that is all in that zone', { tags: 'slow' }, async () => {
     expect((await invokeOn('drill', inZones('one', 'a'), ...ZONE_GONE, ...GATE)).exitCode).toBe(1);
     expect((await invokeOn('drill', inZones('three', 'a, b, c'), ...ZONE_GONE, ...GATE)).exitCode).toBe(0);
     expect(await compared([inZones('one', 'a'), inZones('three', 'a, b, c')], ...PINGS)).toMatch(
@@ -49,7 +49,7 @@ describe('the loss of a zone', () => {
     );
   });
 
-  test('is that of one machine without zones, as every output says', async () => {
+  test('is that of one machine without zones, as every output says', { tags: 'slow' }, async () => {
     const junit = join(emptyFolder(), 'junit.xml');
     const { exitCode, text } = await invokeOn(
       'drill',
@@ -87,14 +87,14 @@ describe('a client without keepalive pings', () => {
   const GATE = ['--expect', 'drill.zone-gone.recovery < 15s'];
   const ADVICE = 'With client.keepalive-time=30s and client.keepalive-timeout=10s, the slowest run recovers after';
 
-  test('fails a gate on its recovery, and passes with the advised settings', async () => {
+  test('fails a gate on its recovery, and passes with the advised settings', { tags: 'slow' }, async () => {
     const { exitCode, text } = await invokeOn('drill', scenario, ...ZONE_GONE, ...GATE);
     expect([exitCode, text.includes(ADVICE)]).toEqual([1, true]);
     const advised = await invokeOn('drill', scenario, ...ZONE_GONE, ...GATE, ...PINGS);
     expect([advised.exitCode, advised.text.includes('keepalive')]).toEqual([0, false]);
   });
 
-  test('gets that advice from compare and limit too, but not if pings would not help', async () => {
+  test('gets that advice from compare and limit too, but not if pings would not help', { tags: 'slow' }, async () => {
     expect(await compared([scenario, inZones('other', 'a, b, d')])).toContain(ADVICE);
     const limit = await invokeOn(
       'limit',
@@ -153,7 +153,7 @@ stop: { after: 20s }`;
   expect(stdout).toMatch(/^leader crash .* [\d.]+ s( \([\d.]+\))?$/m);
 });
 
-test('a change that only some runs have is given with their share', async () => {
+test('a change that only some runs have is given with their share', { tags: 'slow' }, async () => {
   const args = ['--failures', 'leader-dies', '--replications', '40', ...ONE_THREAD];
   const [row] = JSON.parse((await invokeOn('drill', WITNESS, ...args, '--format', 'json')).stdout);
   // The latency rises only if the witness wins, which is one of four candidates.
@@ -161,7 +161,7 @@ test('a change that only some runs have is given with their share', async () => 
   expect((await invokeOn('drill', WITNESS, ...args)).text).toMatch(/latency changes permanently in \w+ of 40 runs/);
 });
 
-test('the worst failure is the one that clients suffer most from', async () => {
+test('the worst failure is the one that clients suffer most from', { tags: 'slow' }, async () => {
   const kubernetes = [
     '--set',
     'workload={ kind: kubernetes, nodes: 10 }',
@@ -184,7 +184,7 @@ test('the worst failure is the one that clients suffer most from', async () => {
   expect(text).not.toContain('The worst is a leader crash');
 });
 
-test("a stuck request's wait is its whole wait", async () => {
+test("a stuck request's wait is its whole wait", { tags: 'slow' }, async () => {
   const pinned = `
 name: pinned
 cluster: { members: 5, leader: m1 }
@@ -204,7 +204,7 @@ describe('the limit that limit names', () => {
     return { ...found, seeds: found.tried.find(({ value }: { value: number }) => value === found.passes).replications };
   };
 
-  test('passes 30 seeds if its metric varies, and then nearly all of 40 others', async () => {
+  test('passes 30 seeds if its metric varies, and then nearly all of 40 others', { tags: 'slow' }, async () => {
     const { passes, seeds } = await search(
       '--vary',
       'election-timeout=1s..4s',

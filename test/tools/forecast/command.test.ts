@@ -8,7 +8,7 @@ import { contentOf, emptyFolder, invoke } from '../../cli/invoke.ts';
 const DATA_SET = ['forecast', 'dataset', '--setting', 'recorded', '--episodes', '8', '--jobs', '1'];
 
 describe('the forecast command', () => {
-  test('generates a data set, trains a model on it and evaluates the model', async () => {
+  test('generates a data set, trains a model on it and evaluates the model', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const data = join(folder, 'data');
     const made = await invoke(...DATA_SET, '--out', data);
@@ -58,7 +58,7 @@ describe('the forecast command', () => {
     expect(files['confusion-rule.svg']).toMatch(/^<svg .*<\/svg>\n$/s);
   });
 
-  test('`value` prints a summary and writes tables that match those from `compare`', async () => {
+  test('`value` prints a summary and writes tables that match those from `compare`', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const scenario = join(folder, 'small.yaml');
     const delay = (seconds: number) =>

@@ -87,7 +87,7 @@ describe('a generated data set', () => {
     expect(new Set(rows.map((row) => row.split(',').length))).toEqual(new Set([20]));
   });
 
-  test('is identical on one and two threads, but changes with the seed', async () => {
+  test('is identical on one and two threads, but changes with the seed', { tags: 'slow' }, async () => {
     const again = await make('recorded', { episodes: 4, jobs: 2 });
     expect(again).toEqual(data);
     const other = await make('recorded', { episodes: 1, seed: '2' });

@@ -18,7 +18,9 @@ function ratioOf(scenario: CaseScenario): number {
 }
 
 // Packet loss is left out, since single runs with it differ severalfold by chance.
-test('the forecaster beats `pick-leader` in at least five random cases and is never over 10 % slower', () => {
+test('the forecaster beats `pick-leader` in at least five random cases and is never over 10 % slower', {
+  tags: 'slow',
+}, () => {
   const names = Array.from({ length: 18 }, (_, i) => `development-${i + 1}`);
   const cases = names.map((name) => drawCase(name, new Streams(name).stream('case')));
   const ratios = cases

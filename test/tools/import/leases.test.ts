@@ -67,7 +67,7 @@ describe('a real cluster', () => {
     expect(importCluster(realScrapes('long-ttl')).text).not.toContain('operation: lease');
   });
 
-  test('near saturation gets a twin with its leases, a warning, and no fitted CPU', { tags: 'long' }, async () => {
+  test('near saturation gets a twin with its leases, a warning, and no fitted CPU', { tags: 'slow' }, async () => {
     const { stdout, stderr } = await invoke('import', folderOf('expiring'));
     const { cluster, workload } = parse(stdout);
     expect(workload.streams.leases).toMatchObject({ operation: 'lease', rate: expect.stringMatching(/^9\d/) });

@@ -73,14 +73,14 @@ async function neighboursOf(cluster: string) {
 }
 
 describe('the CPU load of other programs on shared cores', () => {
-  it('is estimated from how much work the members batch', async () => {
+  it('is estimated from how much work the members batch', { tags: 'slow' }, async () => {
     // The members, clients and kernel do not account for all CPU usage: other programs used 24 % of the cores.
     const { busy } = await neighboursOf('lan-disk-1000');
     expect(busy).toBeGreaterThan(0.15);
     expect(busy).toBeLessThan(0.33);
   });
 
-  it('is assumed to be low if the members rarely wait', async () => {
+  it('is assumed to be low if the members rarely wait', { tags: 'slow' }, async () => {
     expect(await neighboursOf('slowleader-disk-100')).toEqual({ busy: '5%', burst: '5ms' });
   });
 });

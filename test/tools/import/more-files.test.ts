@@ -194,7 +194,7 @@ function checkAdditions(files: readonly File[]): readonly string[] {
 }
 
 test('another file never turns a right member count or flag into a wrong one without a warning', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const sometimes = new Sometimes('members', 'election-timeout of cp1', 'election-timeout of cp3');
   const drawn = fc

@@ -40,7 +40,7 @@ describe('a real cluster under load', { tags: ['etcd', 'prometheus'], retry: 3 }
     expect(Number.parseFloat(streams['reads']!.rate)).toSatisfy(isNear(GETS));
   };
 
-  it('is imported from its members as a runnable scenario', async () => {
+  it('is imported from its members as a runnable scenario', { tags: 'slow' }, async () => {
     const { file, stdout, written } = await importing(...members, '--for', '8s');
     expect(written.cluster.members).toHaveLength(3);
     expect(written.cluster.leader).toMatch(/^m[123]$/);

@@ -103,7 +103,7 @@ async function checkImports({ processes }: RealServers, runningUrls: readonly st
 }
 
 test('import follows real etcd through a replacement, an unstarted learner and a lost quorum', {
-  tags: 'etcd',
+  tags: ['etcd', 'slow'],
 }, async () => {
   const servers = new RealServers();
   onTestFinished(() => servers.stop());

@@ -82,19 +82,23 @@ describe('importing the metrics of a simulated run', () => {
 });
 
 describe('importing the files of a verify trial', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
-  it.for(['1', '2'])('recovers the original settings and diagnoses the stalled leader (seed %s)', async (seed) => {
-    const { scenario, ...wanted } = drawCluster(seed);
-    const folder = emptyFolder();
-    const faults = [{ at: '2s', action: 'pause', target: 'leader', for: '6s' }];
-    writeFileSync(join(folder, 'c.yaml'), JSON.stringify({ ...scenario, faults, stop: { after: '9s' } }));
-    await start(['verify', 'c.yaml', '--replications', '1', '--out', 'out'], { cwd: folder }).ended;
-    const trial = join(folder, 'out/trial-1');
-    const { names, wrong } = comeBack([trial], readFileSync(join(folder, 'out/scenario.yaml'), 'utf8'), wanted);
-    // Times depend on the machine.
-    expect(wrong.filter(({ name }) => !['RTT', 'mean fsync', 'load'].includes(name))).toEqual([]);
-    expect([...names]).toEqual(expect.arrayContaining(['members', 'patch', 'election-timeout', 'pre-vote', 'quota']));
-    const logs = Array.from({ length: scenario.cluster.members }, (_, i) => join(trial, `m${i + 1}.log`));
-    const { stdout } = await invoke('import', ...logs, '--explain');
-    expect(stdout.replace(/\s+/g, ' ')).toMatch(/Likely cause: m2 stalled .*while it was the leader/);
-  });
+  it.for(['1', '2'])(
+    'recovers the original settings and diagnoses the stalled leader (seed %s)',
+    { tags: 'slow' },
+    async (seed) => {
+      const { scenario, ...wanted } = drawCluster(seed);
+      const folder = emptyFolder();
+      const faults = [{ at: '2s', action: 'pause', target: 'leader', for: '6s' }];
+      writeFileSync(join(folder, 'c.yaml'), JSON.stringify({ ...scenario, faults, stop: { after: '9s' } }));
+      await start(['verify', 'c.yaml', '--replications', '1', '--out', 'out'], { cwd: folder }).ended;
+      const trial = join(folder, 'out/trial-1');
+      const { names, wrong } = comeBack([trial], readFileSync(join(folder, 'out/scenario.yaml'), 'utf8'), wanted);
+      // Times depend on the machine.
+      expect(wrong.filter(({ name }) => !['RTT', 'mean fsync', 'load'].includes(name))).toEqual([]);
+      expect([...names]).toEqual(expect.arrayContaining(['members', 'patch', 'election-timeout', 'pre-vote', 'quota']));
+      const logs = Array.from({ length: scenario.cluster.members }, (_, i) => join(trial, `m${i + 1}.log`));
+      const { stdout } = await invoke('import', ...logs, '--explain');
+      expect(stdout.replace(/\s+/g, ' ')).toMatch(/Likely cause: m2 stalled .*while it was the leader/);
+    },
+  );
 });

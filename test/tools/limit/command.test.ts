@@ -44,7 +44,7 @@ describe('limit', () => {
     );
   });
 
-  test('tolerates failed runs as a sweep does, and says how many passed', async () => {
+  test('tolerates failed runs as a sweep does, and says how many passed', { tags: 'slow' }, async () => {
     const [JITTER, plain] = ['network.members.egress.jitter', 'put_latency_max < 65ms'];
     const assertion = `${plain} in 80% of runs`;
     const flags = ['--set', 'workload.count=6', '--replications', '10'];

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { afterEach, expect, test, vi } from 'vitest';
 import { Study } from '../../../src/host/jobs/study.ts';
 import { invoke } from '../../cli/invoke.ts';

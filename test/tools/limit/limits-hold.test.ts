@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /*
  * Checks the limits of drawn searches on seeds that the search has not seen. To check other or more searches, and to keep the counts:
  *

@@ -11,7 +11,9 @@ async function sectionOf(vary: string, assertion: string): Promise<string> {
   return /<article id="report">.*?<\/article>/s.exec(readFileSync(file, 'utf8'))![0];
 }
 
-test('the table in a `limit` report has a "bottleneck removed" row and a left-aligned "outcome" heading', async () => {
+test('the table in a `limit` report has a "bottleneck removed" row and a left-aligned "outcome" heading', {
+  tags: 'slow',
+}, async () => {
   const section = await sectionOf('cluster.disk.fsync=1ms..1s', 'put_latency_mean < 100ms');
   expect(section).toContain('ms, bottleneck removed');
   expect(section).toContain('class="text">outcome<');

@@ -89,7 +89,7 @@ describe('the raft-paper suite', () => {
     expect((await runSuite(raftPaper, { reference: 'no-such-folder' })).skipped).toMatch(/no-such-folder/);
   });
 
-  it.skipIf(reference === undefined)('matches every curve in the reference data', async () => {
+  it.skipIf(reference === undefined)('matches every curve in the reference data', { tags: 'slow' }, async () => {
     // This uses fewer elections than the published results, which `npm run results` compares.
     const { rows, notes } = await runSuite(raftPaperWith(4000), { reference });
     expect(rows.map(({ status }) => status)).toEqual(rows.map(() => 'ok'));

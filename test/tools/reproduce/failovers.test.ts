@@ -38,7 +38,7 @@ describe('a sequential client when the leader is killed', () => {
 });
 
 describe('elections after the leader was killed', () => {
-  it('match the distribution of 330 elections measured on real etcd', () => {
+  it('match the distribution of 330 elections measured on real etcd', { tags: 'slow' }, () => {
     const set = {
       'network.members.egress.delay': '0ms',
       // The same workload as in the measurement.
@@ -69,7 +69,7 @@ describe('the leader after a sudden increase in network delay', () => {
     return metricsOf('stability', set, replication)['after_fault_step_downs']!.value === 0;
   };
 
-  it('never steps down at a one-way delay of 300 ms, but usually does at 750 ms', () => {
+  it('never steps down at a one-way delay of 300 ms, but usually does at 750 ms', { tags: 'slow' }, () => {
     const runs = Array.from({ length: 6 }, (_, replication) => replication);
     expect(runs.every((replication) => stands('300ms', replication))).toBe(true);
     expect(runs.filter((replication) => stands('750ms', replication)).length).toBeLessThan(3);
@@ -77,7 +77,7 @@ describe('the leader after a sudden increase in network delay', () => {
 });
 
 describe('the suite for paused members', () => {
-  it('matches all measurements except one known miss', async () => {
+  it('matches all measurements except one known miss', { tags: 'slow' }, async () => {
     const { rows, figures } = await runSuite(paused);
     expect(rows.filter(({ status }) => status !== 'ok')).toMatchObject([{ measured: 0.7, status: 'known' }]);
     expect(rows).toHaveLength(22);

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { runSuite } from '../../../src/tools/reproduce/runner.ts';
 import { kubernetes134 } from '../../../src/tools/reproduce/suites/kubernetes-1-34.ts';

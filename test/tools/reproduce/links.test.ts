@@ -8,7 +8,7 @@ test('the Erlang B formula matches published values', () => {
   expect(erlangB(20, 30)).toBeCloseTo(0.0085, 4);
 });
 
-test('every queueing discipline matches its closed-form solution', async () => {
+test('every queueing discipline matches its closed-form solution', { tags: 'slow' }, async () => {
   const { rows } = await runSuite(links);
   expect(rows.filter(({ status }) => status !== 'ok')).toEqual([]);
   expect(rows.length).toBeGreaterThan(30);

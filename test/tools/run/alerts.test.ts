@@ -30,7 +30,7 @@ function announced(file: string): readonly string[] {
   return [...new Set(comment.match(/\betcd[A-Z]\w+/g) ?? [])].sort();
 }
 
-describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }, () => {
+describe("etcd's published alerts, in a real Prometheus", { tags: ['prometheus', 'slow'] }, () => {
   let prometheus: Prometheus;
 
   beforeAll(async () => {

@@ -39,29 +39,37 @@ async function interruptWhen(isDue: (stdout: string) => boolean, args: readonly 
   return ended;
 }
 
-test.runIf(IS_POSIX)('a run has printed its metrics, and written --out and JUnit, before any experiment', async () => {
-  const cwd = folderWithScenario();
-  const outputs = ['--out', 'out', '--junit', 'junit.xml', '--report', 'report.html'];
-  const args = ['run', 'crashes.yaml', '--explain', ...OPTIONS, ...outputs];
-  const { exitCode, stdout } = await interruptWhen((text) => text.includes('Observed:'), args, cwd);
-  expect(exitCode).toBe(130);
-  expect(stdout).toMatch(/^put_latency /m);
-  expect(stdout).not.toContain('Shown by experiment');
-  expect(readFileSync(join(cwd, 'junit.xml'), 'utf8')).toMatch(/<failure .*Observed:/s);
-  expect(existsSync(join(cwd, 'out', 'run.json'))).toBe(true);
-  expect(existsSync(join(cwd, 'report.html'))).toBe(false);
-});
+test.runIf(IS_POSIX)(
+  'a run has printed its metrics, and written --out and JUnit, before any experiment',
+  { tags: 'slow' },
+  async () => {
+    const cwd = folderWithScenario();
+    const outputs = ['--out', 'out', '--junit', 'junit.xml', '--report', 'report.html'];
+    const args = ['run', 'crashes.yaml', '--explain', ...OPTIONS, ...outputs];
+    const { exitCode, stdout } = await interruptWhen((text) => text.includes('Observed:'), args, cwd);
+    expect(exitCode).toBe(130);
+    expect(stdout).toMatch(/^put_latency /m);
+    expect(stdout).not.toContain('Shown by experiment');
+    expect(readFileSync(join(cwd, 'junit.xml'), 'utf8')).toMatch(/<failure .*Observed:/s);
+    expect(existsSync(join(cwd, 'out', 'run.json'))).toBe(true);
+    expect(existsSync(join(cwd, 'report.html'))).toBe(false);
+  },
+);
 
-test.runIf(IS_POSIX)('a sweep stops at the first Ctrl-C during a verdict, and keeps its finished run', async () => {
-  const cwd = folderWithScenario();
-  const journal = join(cwd, 'out', 'cells.jsonl');
-  const isRunDone = (): boolean => existsSync(journal) && readFileSync(journal, 'utf8').includes('"index"');
-  const args = ['sweep', 'crashes.yaml', '--replications', '1', '--out', 'out', ...OPTIONS];
-  const { exitCode, stderr } = await interruptWhen(isRunDone, args, cwd);
-  expect(exitCode).toBe(130);
-  expect(stderr).toMatch(/^interrupted/m);
-  expect(isRunDone()).toBe(true);
-});
+test.runIf(IS_POSIX)(
+  'a sweep stops at the first Ctrl-C during a verdict, and keeps its finished run',
+  { tags: 'slow' },
+  async () => {
+    const cwd = folderWithScenario();
+    const journal = join(cwd, 'out', 'cells.jsonl');
+    const isRunDone = (): boolean => existsSync(journal) && readFileSync(journal, 'utf8').includes('"index"');
+    const args = ['sweep', 'crashes.yaml', '--replications', '1', '--out', 'out', ...OPTIONS];
+    const { exitCode, stderr } = await interruptWhen(isRunDone, args, cwd);
+    expect(exitCode).toBe(130);
+    expect(stderr).toMatch(/^interrupted/m);
+    expect(isRunDone()).toBe(true);
+  },
+);
 
 test('a pipe gets the JUnit report only once', { tags: 'bash' }, async () => {
   const command =

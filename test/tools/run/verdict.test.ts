@@ -75,7 +75,7 @@ test('the latency of all requests gets a row only if it differs from the other r
 });
 
 test('slow disks on all members are one cause, but --explain and the library test each disk', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const disks = ['m1', 'm2', 'm3'].map(
     (name) => `  - { at: 1s, action: slow-disk, target: ${name}, extra: 2s, for: 2s }`,
@@ -89,7 +89,7 @@ test('slow disks on all members are one cause, but --explain and the library tes
   expect(explainRun(parseScenario(text), { cache: false, budget: 1e7 }).causes).toHaveLength(4);
 });
 
-test('the verdict can name a plug-in fault as the cause', { tags: 'long' }, async () => {
+test('the verdict can name a plug-in fault as the cause', { tags: 'slow' }, async () => {
   const file = written(TEXT.replace('action: crash', 'action: flapping, period: 1500ms, times: 1'));
   const { stdout } = await invoke('run', file, '--fault', 'examples/flapping-fault.js', '--jobs', '1');
   expect(plain(stdout)).toMatch(/"flapping" on m1 \(1 to 4 s\) caused/);
@@ -125,7 +125,7 @@ test('three kinds of damage get a line each in the terminal, and stay one paragr
   expect(`${verdict.answer} ${verdict.reason}`).toBe(items.join(' '));
 });
 
-test('a run gets the larger budget only without assertions', { tags: 'long' }, async () => {
+test('a run gets the larger budget only without assertions', { tags: 'slow' }, async () => {
   expect((await invoke('run', 'backup', '--expect', 'errors = 0')).stdout).toContain(
     'The effect of the faults is not known',
   );

@@ -64,7 +64,7 @@ test.each([
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test('merge redraws the figures of a finished sweep exactly as sweep would draw them', { tags: 'long' }, async () => {
+test('merge redraws the figures of a finished sweep exactly as sweep would draw them', { tags: 'slow' }, async () => {
   const [plain, direct] = [emptyFolder(), emptyFolder()];
   const figures = (folder: string) =>
     ['paper.svg', 'ratio.svg'].map((name) => readFileSync(join(folder, name), 'utf8'));

@@ -33,7 +33,7 @@ expect: [errors = 0]
     expect(text).not.toMatch(/compared with|For more|stop\.after/);
   });
 
-  test('names the option that shows the comparisons', async () => {
+  test('names the option that shows the comparisons', { tags: 'slow' }, async () => {
     const [, option, metric] = /To compare the cells, add (\S+) (\S+)\./.exec((await sweep(BALANCERS)).text)!;
     const { exitCode, text } = await sweep(BALANCERS, option!, metric!);
     expect(exitCode).toBe(1);

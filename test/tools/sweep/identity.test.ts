@@ -38,7 +38,7 @@ function cut(out: string): void {
 }
 
 describe('the input files of a sweep', () => {
-  test('are identified by their content, not by their path', async () => {
+  test('are identified by their content, not by their path', { tags: 'slow' }, async () => {
     const [here, there] = [writeFiles(emptyFolder(), FILES), writeFiles(emptyFolder(), FILES)];
     const { stdout } = await sweepIn(here, '--out', join(here, 'whole'));
     await sweepIn(here, '--shard', '1/2', '--out', join(here, '1'));
@@ -53,7 +53,7 @@ describe('the input files of a sweep', () => {
   test.each([
     ['n.mjs', 'export const N = 1;', /\n {2}n\.mjs, imported by the balancer nth: its content differs\nhint: /],
     ['b.jsonl', put('c'), /b\.jsonl: its content differs\nhint: /],
-  ])('are rejected by merge and --resume if %s has changed', async (name, text, message) => {
+  ])('are rejected by merge and --resume if %s has changed', { tags: 'slow' }, async (name, text, message) => {
     const folder = writeFiles(emptyFolder(), FILES);
     const [first, second] = [join(folder, '1'), join(folder, '2')];
     await sweepIn(folder, '--shard', '1/2', '--out', first);
@@ -66,7 +66,7 @@ describe('the input files of a sweep', () => {
     expect(contentOf(first)).toEqual(before);
   });
 
-  test('cause a warning in merge and --resume if they depend on the environment', async () => {
+  test('cause a warning in merge and --resume if they depend on the environment', { tags: 'slow' }, async () => {
     const folder = writeFiles(emptyFolder(), { ...FILES, 'n.mjs': 'export const N = Number(process.env.N ?? 0);' });
     for (const index of ['1', '2']) await sweepIn(folder, '--shard', `${index}/2`, '--out', join(folder, index));
     const warning = expect.stringMatching(/^warning: cannot check .*\n {2}the balancer nth: n\.mjs mentions process\n/);
@@ -138,7 +138,7 @@ describe('the etcdsim build that ran a sweep', () => {
     return (...args) => expect(spawnSync(process.execPath, [join(root, 'dist/main.js'), ...args]).status).toBe(0);
   }
 
-  test('is identified by its content when shards are merged', async () => {
+  test('is identified by its content when shards are merged', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const part = (name: string): string => join(folder, name);
     await invokeBuilt([...SWEEP, '--shard', '1/2', '--out', part('own')]);

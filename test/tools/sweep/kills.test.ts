@@ -55,6 +55,7 @@ async function killAndMerge(seed: string): Promise<void> {
 
 test.each(['1', '2', '3', '4', '5', '6', '7', '8', '9', '10'])(
   'a killed shard resumes and merges to identical results (seed %s)',
+  { tags: 'slow' },
   killAndMerge,
 );
 

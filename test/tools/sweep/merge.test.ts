@@ -67,7 +67,7 @@ describe('merge', () => {
     expect(resultsIn(join(folder, 'merged'))).toEqual(resultsIn(join(folder, 'whole')));
   });
 
-  test("needs none of the scenario's files", async () => {
+  test("needs none of the scenario's files", { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const own = join(folder, 'own');
     mkdirSync(own);
@@ -98,7 +98,7 @@ describe('merge', () => {
   });
 
   test('writes nothing if runs are missing, and prints the commands that compute them', {
-    tags: 'bash',
+    tags: ['bash', 'slow'],
   }, async () => {
     const folder = emptyFolder();
     const parts = [1, 2, 3, 4].map((index) => join(folder, `part-${index}`));

@@ -22,7 +22,7 @@ describe.each([
   ['--until', UNTIL],
   ['--samples and --where', SAMPLED],
 ])('a sweep with %s', (_, command) => {
-  test('gives identical results when it is sharded and merged, or resumed', { tags: 'long' }, async () => {
+  test('gives identical results when it is sharded and merged, or resumed', { tags: 'slow' }, async () => {
     const folder = emptyFolder();
     const [whole, merged] = [join(folder, 'whole'), join(folder, 'merged')];
     const { exitCode, stdout } = await invoke(...command, '--format', 'json', '--out', whole);

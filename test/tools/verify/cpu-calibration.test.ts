@@ -146,7 +146,7 @@ describe('the CPU calibration', () => {
     expect(await calibrateCpu(stacked, sides)).toMatchObject({ speed: 1, note: expect.stringContaining('stacked') });
   });
 
-  test('lets the median of the simulated runs serve when the real API server did', { tags: 'long' }, async () => {
+  test('lets the median of the simulated runs serve when the real API server did', { tags: 'slow' }, async () => {
     const simulateRuns: CalibrationSides['simulate'] = async ({ scenario }, replications) => {
       // The runs may stop early, since only `serving` matters here.
       const short = { ...scenario, stop: { ...scenario.stop, afterUs: 4e6 } };

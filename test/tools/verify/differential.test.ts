@@ -74,7 +74,7 @@ it('a revision offset shifts revisions, but not revision 0 or other numbers', ()
 
 // Building etcd takes minutes if Go's cache is empty.
 it('the simulated server gives the same responses as real members', {
-  tags: ['go', 'long'],
+  tags: ['go', 'slow'],
 }, async () => {
   const etcd = buildGoProgram('driver/server', emptyFolder());
   const themes = 'calls,calls,limits,calls,quota';

@@ -58,7 +58,7 @@ for (const network of ['namespaces', 'loopback']) {
       expect([processesIn(run.temporary), readdirSync(run.temporary)]).toEqual([[], []]);
     });
 
-    it('partitions a zone so that the client reaches only the members in its own zone', async () => {
+    it('partitions a zone so that the client reaches only the members in its own zone', { tags: 'slow' }, async () => {
       const zones = { rtt: '2ms', of: { m1: 'a', m2: 'a', client1: 'a', m3: 'b' } };
       const faults = [{ at: '1s', action: 'partition', target: 'a' }];
       const run = verify({ ...LOAD, network: { zones }, faults, stop: { after: '4s' } }, '--network', network);
@@ -70,14 +70,18 @@ for (const network of ['namespaces', 'loopback']) {
       expect(served.some(({ request }: never) => request === 'put')).toBe(true);
     });
 
-    it.for(['SIGINT', 'SIGKILL'] as const)('leaves no processes or files behind after %s', async (signal) => {
-      const { child, ended, temporary } = verify({ ...LOAD, stop: { after: '2m' } }, '--network', network);
-      const logs = () => readdirSync(temporary, { recursive: true }).filter((name) => /m\d\.log$/.test(`${name}`));
-      await until('three members', () => logs().length === 3, { patienceMs: 200_000 });
-      child.kill(signal);
-      expect(await ended).toBe(signal === 'SIGINT' ? 130 : null);
-      await until('the end of all', () => processesIn(temporary).length + readdirSync(temporary).length === 0);
-    });
+    it.for(['SIGINT', 'SIGKILL'] as const)(
+      'leaves no processes or files behind after %s',
+      { tags: 'slow' },
+      async (signal) => {
+        const { child, ended, temporary } = verify({ ...LOAD, stop: { after: '2m' } }, '--network', network);
+        const logs = () => readdirSync(temporary, { recursive: true }).filter((name) => /m\d\.log$/.test(`${name}`));
+        await until('three members', () => logs().length === 3, { patienceMs: 200_000 });
+        child.kill(signal);
+        expect(await ended).toBe(signal === 'SIGINT' ? 130 : null);
+        await until('the end of all', () => processesIn(temporary).length + readdirSync(temporary).length === 0);
+      },
+    );
   });
 }
 
@@ -92,7 +96,7 @@ describe('verify on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(requests.map(({ request }: never) => request)).toEqual(['txn', 'txn', 'txn']);
   });
 
-  it('runs admin operations on a prefilled cluster under a mixed workload', async () => {
+  it('runs admin operations on a prefilled cluster under a mixed workload', { tags: 'slow' }, async () => {
     const faults = [
       { at: '200ms', action: 'move-leader', target: 'm3' },
       { at: '700ms', action: 'compact', target: 'm1' },
@@ -184,7 +188,7 @@ describe('a real control plane under verify', { tags: ['etcd', 'kubernetes'], re
   });
 });
 
-it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go'] }, async () => {
+it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go', 'slow'] }, async () => {
   const driver = buildGoProgram('driver', emptyFolder());
   const workload = { kind: 'sequential', operations: 'put', count: 60, 'think-time': '10ms' };
   const scenario = { cluster: { leader: 'm2' }, client: { balancer: 'follow-leader' }, workload };
@@ -193,7 +197,7 @@ it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go'] }, async
 });
 
 it('the Go driver runs every operation, resumes watches and reports lost leases when a member crashes', {
-  tags: ['etcd', 'go'],
+  tags: ['etcd', 'go', 'slow'],
 }, async () => {
   const driver = buildGoProgram('driver', emptyFolder());
   const calls = { rate: '3/s', arrivals: 'even', prefix: '/k/', to: 'm2' };

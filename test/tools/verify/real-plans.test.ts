@@ -41,7 +41,7 @@ for (const network of ['namespaces', 'loopback']) {
   const tags = network === 'namespaces' ? ['etcd', 'namespaces'] : ['etcd'];
 
   describe(`a plan on real members with --network ${network}`, { tags, retry: RETRY, timeout: 240_000 }, () => {
-    it('moves the cluster and its clients to new members', async () => {
+    it('moves the cluster and its clients to new members', { tags: 'slow' }, async () => {
       const members = ['m1', 'm2', 'm3', spare('m4'), spare('m5')];
       const faults = [
         { at: '100ms', action: 'add-learner', target: 'm4' },
@@ -62,7 +62,9 @@ for (const network of ['namespaces', 'loopback']) {
       expect(printed).toMatch(/faults\[1\] \(add-learner at 2 s\) refused refused/);
     });
 
-    it('replaces a member that has lost power, and backs it up only while the network allows', async () => {
+    it('replaces a member that has lost power, and backs it up only while the network allows', {
+      tags: 'slow',
+    }, async () => {
       const prefill = { size: '1MB', keys: 300, prefix: '/old/' };
       const faults = [
         { at: '100ms', action: 'power-off', target: 'm2' },
@@ -84,7 +86,7 @@ for (const network of ['namespaces', 'loopback']) {
 }
 
 describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () => {
-  it('frees a full database, so that writes resume', async () => {
+  it('frees a full database, so that writes resume', { tags: 'slow' }, async () => {
     const prefill = { size: '3MB', keys: 300, prefix: '/old/' };
     const streams = {
       large: { operation: 'put', prefix: '/old/large/', rate: '20/s', count: 30, 'value-size': '100kB', timeout: '1s' },
@@ -117,7 +119,9 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(requests.map(({ request }: never) => request)).not.toContain('delete-range');
   });
 
-  it('adds a voter for a time, and waits for a member that hangs instead of reporting a refusal', async () => {
+  it('adds a voter for a time, and waits for a member that hangs instead of reporting a refusal', {
+    tags: 'slow',
+  }, async () => {
     const cluster = { members: ['m1', 'm2', 'm3', spare('m4')], leader: 'm1', raft: RAFT };
     const faults = [
       { at: '100ms', action: 'change-members', change: 'add', target: 'm4', for: '3s' },
@@ -130,7 +134,7 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(read('trial-1/m4.log')).toContain('permanently removed');
   });
 
-  it('ends a hang with its process, and lets a backup wait for the next one', async () => {
+  it('ends a hang with its process, and lets a backup wait for the next one', { tags: 'slow' }, async () => {
     const faults = [
       { at: '100ms', action: 'pause', target: 'm3' },
       { at: '200ms', action: 'save-snapshot', target: 'm3' },
@@ -143,7 +147,7 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(serversBetween(3500)).toContain('m3');
   });
 
-  it('keeps a step refused although a later step does its work', async () => {
+  it('keeps a step refused although a later step does its work', { tags: 'slow' }, async () => {
     const cluster = { members: ['m1', 'm2', 'm3', spare('m4')], leader: 'm1', raft: RAFT };
     const faults = [
       { at: '100ms', action: 'add-learner', target: 'm4' },
@@ -154,7 +158,7 @@ describe('a plan on real members', { tags: 'etcd', retry: RETRY, timeout: 240_00
     expect(outcomes).toEqual(['done', expect.stringMatching(/not supported for learner/), 'done']);
   });
 
-  it('leaves nothing behind after kill -9 while a member joins', async () => {
+  it('leaves nothing behind after kill -9 while a member joins', { tags: 'slow' }, async () => {
     const faults = [{ at: '100ms', action: 'add-learner', target: 'm2', promote: true }];
     const plan = { cluster: { members: ['m1', spare('m2')] }, workload: LOAD, faults };
     const { child, ended, temporary } = verify({ ...plan, stop: { after: '5s' } }, '--network', 'loopback');

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 /* A real client's polls are not locked to the faults, so the simulated runs must cover every phase. */
 import { expect, test } from 'vitest';
 import { judgeValues, REPLICATIONS, ruleOf } from '../../../src/analysis/verify/agreement.ts';

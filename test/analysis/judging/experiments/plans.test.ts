@@ -17,34 +17,42 @@ const withSteps = (rate: string, ...faults: readonly string[]): string => `
   faults: [${faults.join(', ')}]
   stop: { after: 90s }`;
 
-test.each(['reboots', 'quick-reboots'])('in %s, each reboot gets its share of one episode of failures', (name) => {
-  const { steps, summary, blamed } = stepByStep(plan(name));
-  const shares = steps.slice(0, 3).map(({ adds }) => adds.find(({ measure }) => measure.kind === 'failed')!.amount);
-  expect(blamed).toEqual([0, 1, 2]);
-  expect(sum(shares)).toBe(summary.metrics['errors']);
-  for (const share of shares) expect(share).toBeGreaterThan(sum(shares) / 4);
-});
+test.each(['reboots', 'quick-reboots'])(
+  'in %s, each reboot gets its share of one episode of failures',
+  { tags: 'slow' },
+  (name) => {
+    const { steps, summary, blamed } = stepByStep(plan(name));
+    const shares = steps.slice(0, 3).map(({ adds }) => adds.find(({ measure }) => measure.kind === 'failed')!.amount);
+    expect(blamed).toEqual([0, 1, 2]);
+    expect(sum(shares)).toBe(summary.metrics['errors']);
+    for (const share of shares) expect(share).toBeGreaterThan(sum(shares) / 4);
+  },
+);
 
 test.each([
   ['lossy-leader', [0]],
   ['all-lossy', [0, 1]],
-] as const)('in %s, no compaction or backup is blamed for the outages of packet loss', (name, guilty) => {
-  for (const replication of [0, 5]) expect(stepByStep(plan(name), replication).blamed).toEqual(guilty);
-});
+] as const)(
+  'in %s, no compaction or backup is blamed for the outages of packet loss',
+  { tags: 'slow' },
+  (name, guilty) => {
+    for (const replication of [0, 5]) expect(stepByStep(plan(name), replication).blamed).toEqual(guilty);
+  },
+);
 
-test('restarts are not blamed for the slow requests of a lossy network', () => {
+test('restarts are not blamed for the slow requests of a lossy network', { tags: 'slow' }, () => {
   const { steps, cause } = stepByStep(plan('lossy-restarts'));
   expect(steps.flatMap(({ adds }) => adds).filter(({ measure }) => measure.kind === 'slow')).toEqual([]);
   expect(cause).toMatch(/Not traced to a step: .*the slow responses\. Without any step, \d+ successful requests take/);
 });
 
-test('a step that harms only together with an earlier one is named with it', () => {
+test('a step that harms only together with an earlier one is named with it', { tags: 'slow' }, () => {
   expect(stepByStep(plan('slow-then-crash')).cause).toMatch(
     /^- With m3's crash \(25 to 40 s\) during m2's slow disk, [\d,]+ successful requests take over 100 ms and the mean latency/m,
   );
 });
 
-test('the removals of a move are named as the steps that fail requests', () => {
+test('the removals of a move are named as the steps that fail requests', { tags: 'slow' }, () => {
   const { cause, blamed } = stepByStep(plan('move'));
   for (const member of ['m1', 'm2', 'm3']) {
     expect(cause).toMatch(new RegExp(`^- With the removal of ${member} \\(at \\d+ s\\), \\w+ requests fail\\.$`, 'm'));
@@ -55,6 +63,7 @@ test('the removals of a move are named as the steps that fail requests', () => {
 
 test.each([60, 3])(
   'a delay that only raises the latency for %i s is found, with the latency that it adds',
+  { tags: 'slow' },
   (seconds) => {
     const { steps, blamed } = stepByStep(
       withSteps(
@@ -73,7 +82,7 @@ test.each([60, 3])(
   },
 );
 
-test('a step is charged only with the damage until a later step repairs it', () => {
+test('a step is charged only with the damage until a later step repairs it', { tags: 'slow' }, () => {
   const { steps, summary } = stepByStep(
     withSteps('50/s', '{ at: 10s, action: power-off, target: m3 }', '{ at: 20s, action: replace-member, target: m3 }'),
   );
@@ -83,7 +92,9 @@ test('a step is charged only with the damage until a later step repairs it', () 
   ]);
 });
 
-test('the restart that restores the quorum is not blamed for the requests that had waited for it', () => {
+test('the restart that restores the quorum is not blamed for the requests that had waited for it', {
+  tags: 'slow',
+}, () => {
   const { blamed } = stepByStep(
     `${withSteps(
       '50/s',
@@ -121,7 +132,9 @@ test('a step that turns slow requests into failures gets no credit', () => {
   expect(stepByStep(`${text}\n  allow-quorum-loss: true`)).toMatchObject({ blamed: [0, 1, 2], credited: [] });
 });
 
-test('a leadership transfer gets credit for undoing a rise of the latency, until the delay would have ended anyway', () => {
+test('a leadership transfer gets credit for undoing a rise of the latency, until the delay would have ended anyway', {
+  tags: 'slow',
+}, () => {
   const { steps, credited } = stepByStep(
     withSteps(
       '20/s',
@@ -133,21 +146,23 @@ test('a leadership transfer gets credit for undoing a rise of the latency, until
   expect(steps[1]!.benefits).toMatchObject([{ measure: { kind: 'latency', window: { toUs: 40e6 } } }]);
 });
 
-test('a higher latency is reported only until a later step undoes it', () => {
+test('a higher latency is reported only until a later step undoes it', { tags: 'slow' }, () => {
   const { steps } = stepByStep(plan('there-and-back'));
   const { measure } = steps[0]!.adds.find((gain) => gain.measure.kind === 'latency')!;
   expect(measure.window.toUs).toBe(14e6);
 });
 
-test('a full database does not hide that two steps lose the quorum', () => {
+test('a full database does not hide that two steps lose the quorum', { tags: 'slow' }, () => {
   expect(stepByStep(plan('quota-then-power-loss')).blamed).toEqual([0, 1]);
 });
 
-test('a rollout that does not finish gets a lower bound', () => {
+test('a rollout that does not finish gets a lower bound', { tags: 'slow' }, () => {
   expect(stepByStep(plan('slow-rollout')).cause).toMatch(/the rollout takes over \d+ s instead of \d+ s/);
 });
 
-test("an outage is traced to its step although an earlier step's repetitions cause as long ones", () => {
+test("an outage is traced to its step although an earlier step's repetitions cause as long ones", {
+  tags: 'slow',
+}, () => {
   const { steps } = stepByStep(
     withSteps(
       '20/s',

@@ -73,6 +73,7 @@ faults: [${lines.join()}]`);
 
 test.each(SEEDS)(
   'the causes found reproduce the damage, regardless of fault order or an added no-op fault (seed %i)',
+  { tags: 'slow' },
   async (seed) => {
     await fc.assert(
       fc.property(faultLines, fc.nat(99), (lines, own) => {

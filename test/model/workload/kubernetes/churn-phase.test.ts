@@ -18,7 +18,7 @@ test.each([
 });
 
 test('users create Deployments and jobs, and list pods, at the same times of a run, however far away etcd is', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   for (const delay of ['0ms', '20ms', '45ms']) {
     const workload = { nodes: 4, pods: '0.5/s', jobs: '0.2/s', 'job-duration': '1s', 'pod-lists': '0.125/s' };

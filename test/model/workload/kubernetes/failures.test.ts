@@ -74,7 +74,9 @@ describe('a stacked cluster with a dead member', () => {
       replication,
     );
 
-  it('redirects users to other API servers, but starts no pods on nodes that still use the affected API server', () => {
+  it('redirects users to other API servers, but starts no pods on nodes that still use the affected API server', {
+    tags: 'slow',
+  }, () => {
     const metrics = ['m1', 'm3', 'm1', 'm3'].map((member, replication) => {
       const { metric, calls, times } = withDead(member, 'lease-holders: 2, pod-lifetime: 100s', replication);
       const [outSec] = times(new RegExp(`apiserver${member[1]} is not ready`));

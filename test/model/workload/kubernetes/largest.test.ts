@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { OPTIONS } from '../../../../src/model/workload/kubernetes/options.ts';
 import { runCluster } from './run-cluster.ts';

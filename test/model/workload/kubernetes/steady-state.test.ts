@@ -34,7 +34,7 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     ['jobs', 2, { 'workload.jobs': '2/s', 'workload.job-duration': '5s' }],
     ['a release that deletes pods late', 16, { 'workload.pods': '2/s', 'workload.version': '"1.20"' }],
     ['a distant etcd', 2, { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
-  ])('has about the same calls and latency at the start as 30 s later, with %s', (_, count, set) => {
+  ])('has about the same calls and latency at the start as 30 s later, with %s', { tags: 'slow' }, (_, count, set) => {
     const replications = Array.from({ length: count }, (_, replication) => replication);
     const runs = replications.map((replication) => run(set, replication));
     const [first, later] = [runs.flatMap(({ sentIn }) => sentIn(0, 3)), runs.flatMap(({ sentIn }) => sentIn(30, 33))];

@@ -74,13 +74,13 @@ test('elections count from 0 s if the cluster never gets a leader that all membe
   expect(counts).toEqual([0, 0]);
 });
 
-test('limit warns if a value passes under another leader', { tags: 'long' }, async () => {
+test('limit warns if a value passes under another leader', { tags: 'slow' }, async () => {
   const range = 'cluster.members[0].disk.fsync.lognormal.median=400ms..600ms';
   const options = ['--vary', range, '--expect', 'api_latency_median < 1s', '--replications', '1', '--jobs', '1'];
   expect((await invokeOn('limit', SLOW_LEADER, ...options)).text).toContain('may be those of another leader');
 });
 
-test('drill warns if the leader that it aims at was deposed before 0 s', { tags: 'long' }, async () => {
+test('drill warns if the leader that it aims at was deposed before 0 s', { tags: 'slow' }, async () => {
   const options = ['--failures', 'leader-dies', '--replications', '1', '--jobs', '1'];
   const { text } = await invokeOn('drill', SLOW_LEADER, ...options);
   // With one replication, the warning counts no runs.

@@ -30,7 +30,9 @@ test('a fault that harms nobody has a recovery of 0 s, even beside an overloaded
   expect(recoveryOf({ faults: '[{ at: 5s, action: clock-jump, target: m2 }]' })).toEqual({ value: 0, unit: 's' });
 });
 
-test('a writer with a load of 85 % recovers in every replication, however long its queue is at the end', () => {
+test('a writer with a load of 85 % recovers in every replication, however long its queue is at the end', {
+  tags: 'slow',
+}, () => {
   const set = {
     'network.members.egress.delay': '19ms',
     'workload.streams.writes.arrivals': 'poisson',

@@ -30,7 +30,7 @@ function check(pastesOf: (recorded: Recorded) => readonly Paste[]): number {
 }
 
 describe('the diagnosis of real incidents', () => {
-  it('is never wrong on complete logs, and is right at least nine times in ten', () => {
+  it('is never wrong on complete logs, and is right at least nine times in ten', { tags: 'slow' }, () => {
     expect(check((recorded) => [wholeLogs(recorded)])).toBeGreaterThanOrEqual(0.9);
   });
 
@@ -40,11 +40,11 @@ describe('the diagnosis of real incidents', () => {
     expect(new Set(verdicts)).toEqual(new Set(['3.4 all-clear', '3.5 all-clear', '3.6 inconclusive']));
   });
 
-  it("is never wrong on a single member's log", () => {
+  it("is never wrong on a single member's log", { tags: 'slow' }, () => {
     expect(check(singleLogs)).toBeGreaterThan(0.5);
   });
 
-  it.for(SEEDS)('is never wrong on random excerpts (seed %i)', (seed) => {
+  it.for(SEEDS)('is never wrong on random excerpts (seed %i)', { tags: 'slow' }, (seed) => {
     const draws = new Streams(String(seed)).stream('excerpts');
     const random = (): number => draws.below(2 ** 30) / 2 ** 30;
     const right = check((recorded) => {

@@ -61,7 +61,7 @@ describe('on real etcd, the scripts from import --explain', {
   });
   afterEach(() => servers.stop());
 
-  test('make a full database writable again, unless its live keys exceed the quota', async () => {
+  test('make a full database writable again, unless its live keys exceed the quota', { tags: 'slow' }, async () => {
     await fill(() => 'same');
     const { script } = await diagnosis();
     expect(await shell(script.replace(/field 1 \w+ 1/, 'field 1 abc 1'))).toMatch(/right cluster.*exit 1/s);
@@ -81,7 +81,7 @@ describe('on real etcd, the scripts from import --explain', {
     expect(await shell(noSpaceScript({}, { makesRoom: false }))).toMatch(/accepts writes.\nexit 0/);
   });
 
-  test('change nothing if a member is down, the hashes differ or CORRUPT is active', async () => {
+  test('change nothing if a member is down, the hashes differ or CORRUPT is active', { tags: 'slow' }, async () => {
     await put('a', Buffer.from('the right value'));
     await fill(() => 'same');
     const { script } = await diagnosis();
@@ -103,7 +103,9 @@ describe('on real etcd, the scripts from import --explain', {
     expect(snapshots()).toEqual([]);
   });
 
-  test('raise no false alarm on a busy cluster, and can transfer its leadership', async ({ onTestFinished }) => {
+  test('raise no false alarm on a busy cluster, and can transfer its leadership', { tags: 'slow' }, async ({
+    onTestFinished,
+  }) => {
     const load = new Load(
       members.map(({ url }) => url),
       { puts: 100, gets: 0 },

@@ -14,7 +14,7 @@ import { drawnTables } from './drawn-tables.ts';
 
 test.for(SEEDS)(
   'a drawn table gives its RTTs, or a message that names the cause (seed %i)',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (seed) => {
     const sometimes = new Sometimes('read', 'warned', 'refused');
     const property = fc.property(drawnTables, ({ members, rttsMs, text, cause }) => {
@@ -58,7 +58,7 @@ function importFolder({ members, table, notes = '' }: DrawnFiles, folder: string
 
 test.for(SEEDS)(
   'a drawn folder with a table and notes gives its RTTs, or a message that names the cause (seed %i)',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (seed) => {
     const folder = emptyFolder();
     const sometimes = new Sometimes('read', 'refused', 'value missing', 'notes left out');

@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag slow
 import { mean } from 'd3-array';
 import { expect, test } from 'vitest';
 import { runCluster } from '../run-cluster.ts';

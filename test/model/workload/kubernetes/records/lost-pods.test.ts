@@ -51,7 +51,9 @@ describe('pods_never_started', () => {
     expect(run(load, '10s', faults).lost).toBeGreaterThan(7);
   });
 
-  test('adds the wait times of unstarted pods to pod_start for assertions, without making pod_start a lower bound', () => {
+  test('adds the wait times of unstarted pods to pod_start for assertions, without making pod_start a lower bound', {
+    tags: 'slow',
+  }, () => {
     const { p99 } = run({ pods: '20/s' }, '30s');
     expect(p99!.value).toBeLessThan(5);
     expect(p99!.withUnanswered).toBeGreaterThan(20);
