@@ -20,7 +20,7 @@ const NUMBER_WORDS = 'no one two three four five six seven eight nine ten eleven
 export const COUNT = `(?:\\d[\\d,]*|twenty|${NUMBER_WORDS.join('|')})`;
 export const DURATION = '[\\d.]+ (?:ms|s|min)';
 export const SPAN = '(?:from [\\d.]+ to [\\d.]+ s|at [\\d.]+ s)';
-export const REQUESTS = '(?:successful )?(?:request|API call)s?';
+export const REQUESTS = '(?:successful (?:or open )?)?(?:request|API call)s?';
 
 export function countIn(text: string): number {
   if (/\d/.test(text)) return Number(text.replaceAll(',', ''));

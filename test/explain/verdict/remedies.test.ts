@@ -39,7 +39,9 @@ test('a remedy that is blamed for a few failures gets its credit first', () => {
     'at: 3s, action: egress-delay, target: m1, delay: 80ms',
     'at: 8s, action: move-leader, target: m2',
   ]);
-  expect(cause).toMatch(/transfer to m2 \(at 8 s\) helps: without it, \d+ successful requests .* caused the failure/);
+  expect(cause).toMatch(
+    /transfer to m2 \(at 8 s\) helps: without it, \d+ successful or open requests .* caused the failure/,
+  );
 });
 
 test('a power loss that makes slow requests fail does not help', { tags: 'slow' }, () => {
