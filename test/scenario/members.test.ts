@@ -13,6 +13,7 @@ import { planOf } from '../../src/page/sweep/plan.ts';
 import { type ParseOptions, parseScenario, type ResolvedScenario, settingsOfCell } from '../../src/scenario/index.ts';
 import { roundTripUs } from '../../src/scenario/resolve-network.ts';
 import { cellsOf } from '../../src/scenario/sweep/cells.ts';
+import { sweepId } from '../../src/tools/sweep/identity.ts';
 import { contentOf, emptyFolder, inFolder, invoke } from '../cli/invoke.ts';
 import { invokeOn } from '../cli/invoke-scenario.ts';
 import { measured } from '../measurements.ts';
@@ -146,6 +147,22 @@ describe('a sweep over 3 and 5 members that release 2.2.0 stored', { tags: 'long
     );
     expect(exitCode, stderr).toBe(0);
     expect(JSON.parse(stdout).map(({ cell }: Data) => cell['size'])).toEqual(['three', 'five']);
+  });
+
+  // In `own-links`, network.links connects three members. So only the axis's second value lacks links.
+  test.each([
+    ['own-disks', true],
+    ['own-links', true],
+    ['renamed', false],
+  ])('is merged with a warning only if it ran another cluster: %s', async (name, isWarned) => {
+    const { folder, etcdsim } = commandsWithStored();
+    // A release does not warn of its own results, so the journal gets an older version, and the id that goes with it.
+    const path = join(folder, name, 'cells.jsonl');
+    const journal = readFileSync(path, 'utf8').replace('"version":"2.2.0"', '"version":"2.1.0"');
+    const { sweep, format, source, ...identity } = JSON.parse(journal.split('\n')[0]!);
+    writeFileSync(path, journal.replaceAll(sweep, sweepId(identity)));
+    const { exitCode, stderr } = await etcdsim(`merge ${name}`);
+    expect([exitCode, stderr.includes('in etcdsim 2.1.0, a number of members')], stderr).toEqual([0, isWarned]);
   });
 
   test('is not resumed, but stays as it is, and the error shows how to open it', async () => {

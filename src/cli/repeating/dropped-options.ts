@@ -1,6 +1,7 @@
 /*
  * Before 2.2, naming the scenario's own balancer, variant or disk dropped its options, and an axis over variants dropped those of `--set`.
- * Before 2.3, a number of members dropped their own settings, and a setting that every member overrode had no effect.
+ * Before 2.3, a number of members dropped their own settings and gave new members no links or zones, and a setting that every member
+ * overrode had no effect.
  * Stored results of those releases may therefore have other settings than the same command has today. This file finds out, and says so.
  */
 
@@ -8,7 +9,8 @@ import { choiceOptionAt } from '../../scenario/choice-options.ts';
 import { readDocument } from '../../scenario/document.ts';
 import { standardDocument } from '../../scenario/find-path.ts';
 import { parseScenario, type Setting, type SweepAxis, settingsOfCell } from '../../scenario/index.ts';
-import { withOwnSettings } from '../../scenario/member-count.ts';
+import { countProblem, MEMBERS_PATH, withOwnSettings } from '../../scenario/member-count.ts';
+import { formatPath } from '../../scenario/path.ts';
 import { applySettings, withCasesExpanded } from '../../scenario/settings.ts';
 import { printStderr } from '../output/output.ts';
 import { version } from '../package-info.ts';
@@ -56,13 +58,22 @@ export function warnOfDroppedOptions(stored: StoredResults, { set, choices }: Va
     values.filter((value) => cases || !/^[\d.]/.test(value)).map((value) => ({ [path]: value })),
   );
   const changes = [{}, ...named.slice(0, MAX_CHECKED_CELLS)];
-  const meetsOwnSettings = (change: object): boolean =>
-    applySettings(data, [...set, ...settingsOfCell({ ...first, ...change }, axes)]).memberChanges.some(
-      (each) => !('count' in each) || withOwnSettings(each.before).length > 0,
+  const sizes = axes.flatMap(({ path, values }) =>
+    path === formatPath(MEMBERS_PATH) ? values.map((value) => ({ [path]: value })) : [],
+  );
+  const meetsOwnSettings = (change: object): boolean => {
+    const applied = applySettings(data, [...set, ...settingsOfCell({ ...first, ...change }, axes)]);
+    // Even the list's own length dropped the members' settings, although that number is no problem today.
+    return applied.memberChanges.some(
+      (each) =>
+        !('count' in each) ||
+        withOwnSettings(each.before).length > 0 ||
+        countProblem(each, applied.data, false) !== undefined,
     );
-  if (changes.some(meetsOwnSettings)) {
+  };
+  if ([...changes, ...sizes].some(meetsOwnSettings)) {
     printStderr(
-      `warning: in etcdsim ${stored.version}, a number of members dropped their own settings, and a value that every member overrode had no effect\n` +
+      `warning: in etcdsim ${stored.version}, a number of members dropped their own settings and gave new members no links or zones. A value that every member overrode had no effect\n` +
         'hint: the stored results may describe another cluster; run the command again',
     );
   }
