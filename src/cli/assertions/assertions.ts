@@ -36,6 +36,7 @@ import type { SimulationJob } from '../../host/jobs/simulate.ts';
 import { markdownText } from '../../report/markdown.ts';
 import { OPERATIONS_REFUSED, OPERATIONS_UNFINISHED } from '../../run/measuring/not-injected.ts';
 import { resultWarnings } from '../../run/measuring/result-warnings.ts';
+import type { RunSummary } from '../../run/summary/summary.ts';
 import { capital, sentences } from '../../words/list.ts';
 import { countedInDigits } from '../../words/number.ts';
 import { EXIT, UsageError } from '../failure.ts';
@@ -66,6 +67,8 @@ export interface RepeatableRun extends NamedRun {
   readonly repetition?: (expect: readonly string[]) => Promise<Repetition>;
   /** Explains what happened in the run. Without it, the job is run again to find out. */
   readonly verdict?: () => Promise<Verdict>;
+  /** With the summary, the warnings have the same words as in the run's verdict. */
+  readonly summary?: RunSummary;
   /** The name of its drill, such as `leader-dies`; undefined for a plain run. */
   readonly failure?: string;
 }

@@ -163,13 +163,14 @@ function routesText(run: SummarizedRun, { noun, meanUs }: { noun: string; meanUs
   return sentences(ways, stale && `The median serializable read takes ${durationText(stale.medianUs)}.`);
 }
 
-/** Names the CPU that limits the throughput, if one does. */
-function saturationText({ settings: { cluster }, summary: { metrics } }: SummarizedRun): string {
+/** Names the CPU that limits the throughput, if one does and the verdict's warning does not name it. */
+function saturationText({ settings: { cluster }, summary: { metrics, members } }: SummarizedRun): string {
   const busyCores = (name: string): number => (metrics[`cpu_${name}`] ?? 0) / (metrics['virtual_time'] ?? 0);
   if (cluster.sharedCores !== undefined) {
     const all = sum(cluster.members, ({ name }) => busyCores(name)) + busyCores('clients');
     return all > 0.85 * cluster.sharedCores ? 'The shared CPU is saturated.' : '';
   }
+  if (members.some(({ saturatedUs }) => saturatedUs > 0)) return '';
   const saturated = cluster.members.find(({ name, cores }) => busyCores(name) > 0.85 * cores);
   return saturated === undefined ? '' : `${saturated.name}'s CPU is saturated.`;
 }

@@ -29,10 +29,15 @@ test.each([
   expect(metrics['saturated_time']!.value).toBeLessThanOrEqual(3);
 });
 
-test('a verdict names a member that its neighbours have saturated', { tags: 'long' }, async () => {
-  const { text } = await invokeOn('run', writesWith('{ neighbours: { busy: 95% } }', '200/s'), '--jobs', '1');
-  expect(text).toContain('The CPU of m1 was saturated');
-  expect(text).toContain('Under such a load');
+test.for([
+  ['its neighbours', writesWith('{ neighbours: { busy: 95% } }', '200/s')],
+  ['a closed loop', writesWith(SLOW, '').replace(/open-loop.*/, 'closed-loop, operations: put, clients: 16 }')],
+])('a verdict says once which member was saturated by %s', { tags: 'long' }, async ([, scenario]) => {
+  // With JSON on stdout, the verdict and the warnings both go to stderr.
+  const { stderr } = await invokeOn('run', scenario!, '--explain', '--format', 'json', '--jobs', '1');
+  const text = stderr.replace(/\s+/g, ' ');
+  expect(text).toMatch(/Warning: the CPU of m1 was saturated for .* Under such a load/);
+  expect(text.match(/\bsaturated\b/g), text).toHaveLength(1);
 });
 
 test.for([
