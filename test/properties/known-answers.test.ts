@@ -146,7 +146,7 @@ property('a run without faults, errors or elections reports no outage', {
 
 it('every duration metric is declared as an interval, except for sums, extremes, statistics and projections', () => {
   const others =
-    /^(without_|no_writes|cpu_|time_to_|benchmark_(?!total))|_(ready_time|gap|p99_\*|lag_\*|overdue_\*)$|^(recorded_total|virtual_time|warm_up|slow_raft_message)$/;
+    /^(without_|no_writes|cpu_|time_to_|benchmark_(?!total))|_(ready_time|gap|p99_\*|lag_\*|overdue_\*)$|^(recorded_total|virtual_time|warm_up|slow_raft_message|saturated_time)$/;
   const durations = RUN_METRICS.filter(({ unit, sampled }) => !sampled && (unit === 's' || unit === 'ms'));
   expect(durations.filter(({ name, interval }) => !interval && !others.test(name))).toEqual([]);
 });

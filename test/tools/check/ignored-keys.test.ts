@@ -51,7 +51,7 @@ test.each([
   ['cluster: { members: 5 }\nnetwork: { members: { egress: { delay: 80ms } } }', {}],
   ['network: { links: [] }', {}],
   ['', { 'cluster.disk.fsync': '20ms', 'cluster.version': '3.7' }],
-  ['cluster: { members: [m1, { name: m2, disk: slow }, m3] }', { members: '3' }],
+  ['cluster: { members: [m1, { name: m2, disk: slow }, m3] }', { members: '[m1, m2, m3]' }],
 ])('there is no notice for %j with the settings %j', async (sections, settings) => {
   expect(await noticesOf(sections, settings)).toEqual([]);
 });

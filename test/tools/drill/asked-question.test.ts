@@ -233,7 +233,7 @@ describe('the limit that limit names', () => {
       '--set',
       'network={}',
       '--set',
-      'cluster.members=3',
+      'cluster.members=[m1, m2, m3]',
       '--set',
       'client={ balancer: pick-leader }',
     ];
