@@ -26,7 +26,7 @@ for (const module of ['balancer', 'driver'] as const) {
 
 test('the tests of balancer/ that need no etcd pass', { tags: 'go' }, async () => {
   const printed = await goAtLength('balancer', 'test', '-short', '-vet=off', '-count=1', './...');
-  expect(printed).toMatch(/^ok\s+etcdsim-balancer\s/m);
+  expect(printed).toMatch(/^ok\s+etcdsim-balancer\/pickleader\s/m);
 });
 
 test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go', 'slow'] }, async ({ skip }) => {

@@ -142,7 +142,7 @@ describe.each(Object.entries(SUBJECTS))('the workload "%s"', (_, subject) => {
     },
   );
 
-  test('reports 0 on the healthy rung for every count of harm that a worse rung reports', () => {
+  test('reports 0 on the healthy rung for every count of harm that a worse rung reports', { tags: 'slow' }, () => {
     const healthy = metricsOf(subject, HEALTHY);
     const reported = ladders.flatMap((name) => LADDERS[name]!.flatMap((rung) => Object.keys(metricsOf(subject, rung))));
     const isCountOfHarm = (metric: string): boolean =>

@@ -49,7 +49,8 @@ describe('a real cluster under load', { tags: ['etcd', 'prometheus'], retry: 3 }
     expect(await invoke('run', file, '--set', 'stop.after=5s')).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
-  it('is imported from Prometheus', async () => {
+  // Prometheus has collected its 8 s of samples during the test above.
+  it('is imported from Prometheus', { tags: 'slow' }, async () => {
     const chosen = ['--match', 'job="etcd"', '--range', '8s'];
     const { written } = await importing('--prometheus', prometheus, ...chosen, '--no-run');
     expect(written.cluster.members).toHaveLength(3);

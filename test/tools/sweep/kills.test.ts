@@ -59,8 +59,8 @@ test.each(['1', '2', '3', '4', '5', '6', '7', '8', '9', '10'])(
   killAndMerge,
 );
 
-test('most of the killed shards were still unfinished', () => {
+test('most of the killed shards were still unfinished', { tags: 'slow' }, () => {
   expect(inTime).toBeGreaterThan(5);
 });
 
-test('a killed shard resumes and merges to identical results (fresh seed)', () => killAndMerge(String(LAST_SEED)));
+test('a killed shard resumes and merges to identical results (last seed)', () => killAndMerge(String(LAST_SEED)));
