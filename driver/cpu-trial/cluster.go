@@ -8,8 +8,9 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -34,11 +35,21 @@ type cluster struct {
 	tls     *tls.Config
 	version string
 	term    uint64
+	relays  []net.Listener
+	delay   atomic.Int64 // between members, one way, in ns
 }
 
 // startCluster returns when the members have a leader. The caller has to stop the cluster, even after an error.
 func startCluster(ctx context.Context, etcd string, t trial) (*cluster, error) {
 	c := &cluster{}
+	// The relays take their ports first, so that they cannot take one that was found for a member.
+	for i := 0; i < size && t.DelayMs > 0; i++ {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return c, err
+		}
+		c.relays = append(c.relays, listener)
+	}
 	addresses, err := freeAddresses(2 * size)
 	if err != nil {
 		return c, err
@@ -46,14 +57,22 @@ func startCluster(ctx context.Context, etcd string, t trial) (*cluster, error) {
 	if c.folder, err = os.MkdirTemp("/dev/shm", "cpu-trial"); err != nil {
 		return c, err
 	}
+	advertised := slices.Clone(addresses[size:])
+	for i, listener := range c.relays {
+		advertised[i] = listener.Addr().String()
+		go relay(listener, addresses[size+i], func() time.Duration { return time.Duration(c.delay.Load()) })
+	}
 	var peers []string
 	for i := range size {
-		peers = append(peers, fmt.Sprintf("m%d=http://%s", i, addresses[size+i]))
+		peers = append(peers, fmt.Sprintf("m%d=http://%s", i, advertised[i]))
 	}
 	scheme, flags := "http://", []string{"--log-level=fatal", "--initial-cluster=" + strings.Join(peers, ",")}
 	if t.TLS {
 		// The members sign their own certificates.
 		scheme, flags, c.tls = "https://", append(flags, "--auto-tls"), &tls.Config{InsecureSkipVerify: true}
+	}
+	if t.Record != nil {
+		flags = append(flags, "--enable-pprof")
 	}
 	// A short election timeout lets the trial begin sooner, but an overloaded leader needs a long one to stay in office.
 	if t.Cores > 0 {
@@ -62,11 +81,11 @@ func startCluster(ctx context.Context, etcd string, t trial) (*cluster, error) {
 		flags = append(flags, "--election-timeout=500")
 	}
 	for i := range size {
-		url, peerURL := scheme+addresses[i], "http://"+addresses[size+i]
+		url := scheme + addresses[i]
 		process := exec.Command(etcd, append([]string{
 			fmt.Sprint("--name=m", i), fmt.Sprint("--data-dir=", c.folder, "/", i),
 			"--listen-client-urls=" + url, "--advertise-client-urls=" + url,
-			"--listen-peer-urls=" + peerURL, "--initial-advertise-peer-urls=" + peerURL,
+			"--listen-peer-urls=http://" + addresses[size+i], "--initial-advertise-peer-urls=http://" + advertised[i],
 		}, flags...)...)
 		if err := process.Start(); err != nil {
 			return c, err
@@ -159,21 +178,6 @@ func (c *cluster) limitCPU(cores float64) error {
 	return nil
 }
 
-// cpuUs returns the CPU time that each member's threads have used so far.
-func (c *cluster) cpuUs() []float64 {
-	used := make([]float64, len(c.members))
-	for i, m := range c.members {
-		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", m.process.Process.Pid))
-		for _, file := range files {
-			var ns float64
-			text, _ := os.ReadFile(file) // A thread may have ended meanwhile.
-			fmt.Sscan(string(text), &ns)
-			used[i] += ns / 1000
-		}
-	}
-	return used
-}
-
 func (c *cluster) stop() {
 	for _, m := range c.members {
 		m.process.Process.Kill()
@@ -181,6 +185,9 @@ func (c *cluster) stop() {
 	for _, m := range c.members {
 		m.process.Wait()
 		os.Remove(m.cgroup)
+	}
+	for _, listener := range c.relays {
+		listener.Close()
 	}
 	os.RemoveAll(c.folder)
 }

@@ -27,15 +27,17 @@ const warmUp = 200 * time.Millisecond
 type trial struct {
 	TLS      bool    // whether clients connect with TLS
 	Cores    float64 // the CPU quota of each member; 0 means none
+	DelayMs  float64 // between members, one way; this program's relays add it
 	LengthMs int
 	Streams  []*stream
+	Record   *recording // begins with the measurement
 }
 
 type outcome struct {
-	Version string    `json:"version"`
-	Seconds float64   `json:"seconds"`
-	CPUUs   []float64 `json:"cpuUs"` // of the leader, of the follower that streams can address, and of the other follower
-	Streams []tally   `json:"streams"`
+	Version string  `json:"version"`
+	Seconds float64 `json:"seconds"`
+	usage           // of the leader, of the follower that streams can address, of the other follower, and of the client
+	Streams []tally `json:"streams"`
 }
 
 func main() {
@@ -71,6 +73,7 @@ func run(ctx context.Context, etcd string, t trial) (*outcome, error) {
 	if err := members.limitCPU(t.Cores); err != nil {
 		return nil, fmt.Errorf("setting the CPU quota: %w", err)
 	}
+	members.delay.Store(int64(t.DelayMs * float64(time.Millisecond)))
 
 	// Streams count what ends between two readings of the CPU time.
 	length := time.Duration(t.LengthMs) * time.Millisecond
@@ -79,20 +82,22 @@ func run(ctx context.Context, etcd string, t trial) (*outcome, error) {
 		running.Go(func() { s.run(ctx, time.Now().Add(warmUp+length)) })
 	}
 	time.Sleep(warmUp)
-	began, before := time.Now(), members.cpuUs()
+	var recordingErr error
+	if t.Record != nil {
+		running.Go(func() { recordingErr = t.Record.save(ctx, members.members[0]) })
+	}
+	began, before := time.Now(), members.usage()
 	countAll(t.Streams, true)
 	time.Sleep(length)
-	result := outcome{Version: members.version, Seconds: time.Since(began).Seconds(), CPUUs: members.cpuUs()}
+	result := outcome{Version: members.version, Seconds: time.Since(began).Seconds(), usage: members.usage()}
 	countAll(t.Streams, false)
 	running.Wait()
 
-	for i := range before {
-		result.CPUUs[i] -= before[i]
-	}
+	result.subtract(before)
 	for _, s := range t.Streams {
 		result.Streams = append(result.Streams, s.tally())
 	}
-	return &result, errors.Join(ctx.Err(), members.checkTerm(ctx))
+	return &result, errors.Join(ctx.Err(), recordingErr, members.checkTerm(ctx))
 }
 
 func countAll(streams []*stream, isCounting bool) {
