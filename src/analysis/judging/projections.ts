@@ -44,6 +44,9 @@ export function projectionWarnings(metrics: Readonly<Record<string, { readonly v
   ].filter((warning) => warning !== false);
 }
 
+/** Whether a metric shows how the database grows. */
+export const isGrowthMetric = (name: string): boolean => /^(time_to_quota|database_)/.test(name);
+
 /** A quota is distant if it lasts longer than an hour, and over this many times as long as the run. */
 const DISTANT = { seconds: 3600, runs: 100 } as const;
 

@@ -27,7 +27,7 @@ import {
 import { type WrittenAssertion, writtenAssertions } from '../../analysis/judging/cell-assertions.ts';
 import { type FailedRun, missesUnanswered, withoutAssertedRefusals } from '../../analysis/judging/judgement.ts';
 import { lostWorkNote, withFailureBounds } from '../../analysis/judging/lost-work.ts';
-import { warningsOfRuns, withoutDistantQuota } from '../../analysis/judging/projections.ts';
+import { isGrowthMetric, warningsOfRuns, withoutDistantQuota } from '../../analysis/judging/projections.ts';
 import { judgeCells, toleratedFailures } from '../../analysis/judging/tolerance.ts';
 import type { SweepPlan } from '../../analysis/sweep/plan.ts';
 import type { ReportOfCommand } from '../../explain/report/document.ts';
@@ -259,10 +259,7 @@ export async function checkAssertions(
 /** Whether the user sets the quota or the size of the database, or asks for a metric of either. */
 function isAboutGrowth({ text, set }: SimulationJob, metrics: readonly string[]): boolean {
   const settings = [text, ...set.map(({ path, value }) => `${path} ${value}`)];
-  return (
-    settings.some((each) => /quota-backend-bytes|prefill/.test(each)) ||
-    metrics.some((name) => /^(time_to_quota|database_)/.test(name))
-  );
+  return settings.some((each) => /quota-backend-bytes|prefill/.test(each)) || metrics.some(isGrowthMetric);
 }
 
 /** Finds the verdict on the worst run that fails an assertion, and the command that repeats that run. */

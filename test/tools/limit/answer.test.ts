@@ -35,6 +35,13 @@ test('`limit` reports no headroom for a setting that has no effect', async () =>
   expect(await limit('--vary', 'load=1..1000')).toContain('has no effect');
 });
 
+test('`limit` warns of a distant quota only if an assertion is about the database', async () => {
+  const load = ['--set', 'workload={kind: open-loop, operations: put, rate: 10/s, value-size: 10kB}'];
+  const search = [...load, '--set', 'stop.after=10s', '--vary', 'delay=4ms..5ms', '--precision', '100%'];
+  expect(await limit(...search)).not.toContain('quota');
+  expect(await limit(...search, '--expect', 'time_to_quota > 1h')).toContain('reaches its quota');
+});
+
 test('a setting has an effect even if only a later replication shows it', () => {
   const valueWith = (...errors: readonly number[]) => ({
     passes: true,
