@@ -86,6 +86,22 @@ export function decidingValues<Of extends Tried>({ range, isLoad }: Search, trie
   );
 }
 
+/**
+ * The lowest and the highest passing value, if a failing value lies between it and `limit`. Such a value makes the outcome not
+ * monotonic, unless it has only had lucky seeds.
+ *
+ * @param tried ascending
+ */
+export function passingBeyondFailure<Of extends Tried>(tried: readonly Of[], limit: Of | undefined): readonly Of[] {
+  if (limit === undefined) return [];
+  const i = tried.indexOf(limit);
+  const outwards = [tried.slice(0, i).reverse(), tried.slice(i + 1)];
+  return outwards.flatMap((side) => {
+    const outermost = side.findLastIndex(({ passes }) => passes);
+    return side.some(({ passes }, j) => !passes && j < outermost) ? side[outermost]! : [];
+  });
+}
+
 /** How far another seed may take a strain. The spread is doubled, since a few seeds underestimate it. */
 export function marginOf(tried: readonly Tried[]): number {
   return 2 * Math.max(...tried.map(({ passes, spread }) => (passes ? spread : 0)));
