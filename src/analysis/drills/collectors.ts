@@ -27,6 +27,7 @@ import { isLoadPart } from '../../run/measuring/not-injected.ts';
 import { faultSpans } from '../../run/recording/fault-spans.ts';
 import type { RunResult } from '../../run/result.ts';
 import type { RunOutput } from '../../run/run.ts';
+import type { ResolvedScenario } from '../../scenario/index.ts';
 import { streamHarmsOf } from '../judging/harm.ts';
 import { projectionsOf } from '../judging/projections.ts';
 import { type OutcomeSeries, outcomeSeriesOf } from './outcome-series.ts';
@@ -70,11 +71,18 @@ function warnedMetricsOf(metrics: RunResult['metrics']): RunResult['metrics'] {
   return { ...projectionsOf(metrics), ...(earlyElections?.value ? { early_elections: earlyElections } : {}) };
 }
 
+/** A *control* repeats a whole run without its failure. */
+type Control = ReturnType<typeof requestsWithoutFaults>;
+
+/** Provides the control for a run of fixed length. It calls `runControl` unless it has that control already. */
+export type ControlSource = (scenario: ResolvedScenario, runControl: () => Control) => Control;
+
 /** Measures what users see of a failure. Unless the run has a fixed length, it ends when more of it would show nothing new. */
-export function failureCollector(failure: InjectedFailure): Collector<DrillResult> {
+export function failureCollector(failure: InjectedFailure, controlOf: ControlSource): Collector<DrillResult> {
   const { earliestEnd, baseline } = failure;
 
-  const observe: Observer<DrillResult> = (observations, { workload }, requests) => {
+  const observe: Observer<DrillResult> = (observations, scenario, requests) => {
+    const { workload } = scenario;
     const log = new RequestLog(requests, workload.kind);
     const events = recordEvents(observations, requests);
     const faultEvents: FaultEvent[] = [];
@@ -90,8 +98,12 @@ export function failureCollector(failure: InjectedFailure): Collector<DrillResul
 
     const collect = (output: RunOutput): DrillResult => {
       const { withoutFaults: rerun, startUs, endUs } = output;
-      const runControl = () => rerun && requestsWithoutFaults(rerun, workload.kind, endUs - startUs);
-      // The baseline is too short to show the usual queues of a longer run. A *control* repeats that whole run without the failure.
+      const runControl = (): Control | undefined => {
+        if (rerun === undefined) return undefined;
+        const run = () => requestsWithoutFaults(rerun, workload.kind, endUs - startUs);
+        return endUs - startUs === scenario.stop.afterUs ? controlOf(scenario, run) : run();
+      };
+      // The baseline is too short to show the usual queues of a longer run, which therefore needs a control.
       const needsControl = endUs - startUs > QUIET_RUN_US && log.requests(startUs).some(hasQueued);
       const control = needsControl ? runControl() : undefined;
       const queues = control ? usualQueuesOf(control.requests, control) : baseline.queues;
