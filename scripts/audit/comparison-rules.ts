@@ -128,8 +128,8 @@ export function comparisonRules(cells: readonly CellEvidence[]): readonly Rule[]
   return [
     // `Write latency: pick leader is 1.31 times as fast as round robin (17.6 ms versus 23.1 ms)`
     [
-      `(?:${TITLE}: |But |At the other end, )${WHERE}${LABEL} (?:is|takes|shows|gives)? ?(?:at least )?(?:([\\d.]+)(?: to ([\\d.]+))? )?([a-z ]+?) (?:as|than|from|to|with) ${LABEL}(?:, (?:depending on|since) [^(]*?)?(?: \\((${VALUE})(?: versus (${VALUE}))?\\))?`,
-      (title, where, label, low, high, conclusion, reference, own, other) => {
+      `(?:${TITLE}: |But |At the other end, )${WHERE}${LABEL} (?:is|takes|shows|gives)? ?(?:at least )?(?:([\\d.]+)(?: to ([\\d.]+))? )?([a-z ]+?) (?:as|than|from|to|with) ${LABEL}(?:, (?:depending on|since) [^(;]*?)?(?: \\((${VALUE})(?: versus (${VALUE}))?\\))?(?:; (?:with ${LABEL}, )?the winner changes (between .*))?`,
+      (title, where, label, low, high, conclusion, reference, own, other, crossing, ranges) => {
         about(title);
         said.pairs = delaysIn(where).map((delay) => [cellAt(label, delay), cellAt(reference, delay)] as const);
         const factors = said.pairs.map(([one, two]) =>
@@ -138,6 +138,10 @@ export function comparisonRules(cells: readonly CellEvidence[]): readonly Rule[]
         return worst(
           ...said.pairs.flatMap((pair) => [isConclusion(conclusion, pair, said.metric), isVersus([own, other], pair)]),
           ...(low === '' ? [] : [isMean(low, min(factors)!), isMean(high || low, max(factors)!)]),
+          ...[...ranges.matchAll(/between ([\d.]+ ms) and ([\d.]+ ms)/g)].map(([, ...ends]) => {
+            const [from, to] = ends.map((at) => meanAt(cellAt(crossing || label, at)) - meanAt(cellAt(reference, at)));
+            return holds(from! * to! < 0, 'the same value wins at both ends');
+          }),
         );
       },
     ],

@@ -321,8 +321,8 @@ export function withAssertions<Of extends ReportOfCommand>(report: Of, scenarios
   const warnings = isOneRun ? [] : warningLines(scenarios);
   const notes = outcomesOf(scenarios).flatMap((outcome) => (hasFailed(outcome) ? [] : outcomeLines(outcome)));
 
-  const reason = sentences(first.reason, ...warnings.map(capital));
-  const sections = [{ ...first, reason, notes: [...notes, ...first.notes] }, ...others];
+  const remarks = sentences(first.remarks, ...warnings.map(capital));
+  const sections = [{ ...first, remarks, notes: [...notes, ...first.notes] }, ...others];
   return withFailuresFirst({ ...report, sections }, scenarios);
 }
 

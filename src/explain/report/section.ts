@@ -19,6 +19,8 @@ export interface ReportSection extends Headline {
   readonly question: readonly QuestionPart[];
   /** Which fault caused the result, as shown by rerunning the scenario with subsets of its faults. */
   readonly cause?: string | undefined;
+  /** Harms and caveats that qualify the answer. They get a paragraph below it. */
+  readonly remarks?: string;
   /** Lines that support the answer, such as the requests that contradict each other. They are listed below it. */
   readonly evidence?: readonly string[];
   readonly figure?: Figure | undefined;
@@ -88,7 +90,7 @@ function opensRun({ cells }: SectionRow): boolean {
 }
 
 function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: boolean): string {
-  const { question, answer, reason, cause, figure, table, commands = [], notes, diagramSvg } = section;
+  const { question, answer, reason, cause, remarks, figure, table, commands = [], notes, diagramSvg } = section;
   const words = question.map((part) =>
     typeof part === 'string' ? escapeXml(part) : `<b>${escapeXml(part.setting)}</b>`,
   );
@@ -105,9 +107,9 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
       : [
           `<p class="answer"><strong>${escapeXml(unbroken(answer))}</strong> <span>${escapeXml(unbroken(reason))}</span></p>`,
         ]),
-    ...(cause === undefined
-      ? []
-      : [`<p class="answer"><span>${escapeXml(unbroken(cause)).replaceAll('\n', '<br>')}</span></p>`]),
+    ...[cause, remarks].flatMap((text) =>
+      text ? `<p class="answer"><span>${escapeXml(unbroken(text)).replaceAll('\n', '<br>')}</span></p>` : [],
+    ),
     ...(section.evidence?.length ? [evidenceHtml(section.evidence)] : []),
     '<div class="beside">',
     ...(figure === undefined ? [] : [figureHtml(figure)]),

@@ -84,7 +84,7 @@ export function assertionAnswer(
 
   // Several assertions may each fail in other cells.
   const axes = grid.axes.filter(({ values }) => values.length > 1);
-  const link = named.length > 1 && !differByCell ? '. At least one of them fails' : ',';
+  const link = named.length > 1 && !differByCell ? '; at least one of them fails' : ',';
   const where = isPartial
     ? `at least ${cellsText(
         axes,

@@ -33,8 +33,8 @@ import {
   isNotable,
   MORE_RUNS_HINT,
   UNTESTED_NOTE,
-  undecidedText,
 } from './comparison-words.ts';
+import { crossoverClause } from './crossover.ts';
 import { isNumeric } from './figure-layout.ts';
 import { gridTitle, unitText } from './grid.ts';
 import {
@@ -47,24 +47,23 @@ import {
   winnerOf,
 } from './sweep-comparison.ts';
 
-/** The sentences that a summary can use about one metric. All but `answer` may be empty. */
+/** What a headline can say about one metric. All but `answer` may be empty. */
 export interface ResultSentences {
   readonly answer: string;
-  /** A difference in the other direction, without which the answer would mislead. */
+  /** A clause on a difference in the other direction, without which the answer would mislead, and on where the winner changes. */
   readonly contrary: string;
-  /** Said if there is room, the most useful first. */
-  readonly details: readonly string[];
+  /** Said if there is room. */
+  readonly detail: string;
 }
 
 export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): ResultSentences {
-  // A secondary metric, which has `hiddenRows`, gets one sentence rather than a headline.
   const undecided = undecidedRow(comparison);
   if (undecided !== undefined) {
-    const metric = gridTitle(comparison.grid);
-    const answer = comparison.hiddenRows
-      ? `${metric}: ${undecidedClause(undecided, comparison)}.`
-      : undecidedText(`${metric}: ${bothMeansText(undecided, comparison)}`, undecided.paired!.n);
-    return { answer, contrary: '', details: [] };
+    return {
+      answer: `${gridTitle(comparison.grid)}: ${undecidedClause(undecided, comparison)}.`,
+      contrary: '',
+      detail: '',
+    };
   }
 
   const [whole, ...others] = comparison.findings as readonly [Finding, ...Finding[]];
@@ -76,9 +75,14 @@ export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardst
   const { small, largest } = sizeTexts(first, comparison, yardstick);
   return {
     answer: `${title}: ${noDifferenceText(comparison) ?? findingText(first, comparison)}.`,
-    contrary: contrary === undefined ? '' : `But ${findingText(fitToOneSentence(contrary, comparison), comparison)}.`,
-    details: [small, isOneOfMany ? otherEndText(first, comparison) : largest],
+    contrary: contrary === undefined ? '' : contraryClause(contrary, comparison),
+    detail: small || (isOneOfMany ? otherEndText(first, comparison) : largest),
   };
+}
+
+function contraryClause(finding: Finding, comparison: SweepComparison): string {
+  const crossover = crossoverClause(comparison, finding.largest);
+  return `${findingText(fitToOneSentence(finding, comparison), comparison)}${crossover && `; ${crossover}`}`;
 }
 
 /**
@@ -95,8 +99,6 @@ function sizeTexts(
   const pairs = rows.filter((row) => isNotable(row.outcome) || row === larger).map(({ paired }) => paired!);
   const small = smallDifferenceText(pairs, yardstick, unitText(grid, grid.metric));
   if (larger === undefined) return { small, largest: largestText(headline, comparison) };
-  // If even the larger difference is small, it needs no sentence of its own.
-  if (small !== '') return { small, largest: '' };
   return {
     small,
     largest: `A larger difference is ${resultField(larger, comparison)} (${bothMeansText(larger, comparison)}).`,
@@ -110,8 +112,7 @@ function bothMeansText(row: AxisComparison, { grid, axis, otherAxes, reference }
   return `${where && `${where}, `}${own} with ${settingOf(axis, row.value)} and ${other} with ${settingOf(axis, reference)}`;
 }
 
-/** An undecided result, for a sentence that is not the headline. */
-export function undecidedClause(row: AxisComparison, comparison: SweepComparison): string {
+function undecidedClause(row: AxisComparison, comparison: SweepComparison): string {
   return `undecided (${bothMeansText(row, comparison)})`;
 }
 
@@ -207,9 +208,9 @@ function largestText(finding: Finding, comparison: SweepComparison): string {
 export function replicationsText(comparisons: readonly SweepComparison[]): string {
   const rows = comparisons.flatMap((comparison) => comparison.rows);
   if (rows.some(({ outcome, paired }) => paired?.n === 1 && !hidesDifference(outcome))) return UNTESTED_NOTE;
-  // An undecided headline asks for more replications itself.
   const [main] = comparisons;
-  if (main === undefined || undecidedRow(main)) return '';
+  if (main === undefined) return '';
+  if (undecidedRow(main)) return 'Add replications to find out whether the undecided difference is real.';
   return rows.some(isUndecided) || isResultOpen(main.rows) ? MORE_RUNS_HINT : '';
 }
 

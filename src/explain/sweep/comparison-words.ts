@@ -14,7 +14,6 @@ import { type Obstacle, type Outcome, outcomeOf } from '../../analysis/judging/c
 import { numberText } from '../../report/numbers.ts';
 import type { DifferenceRow, PairedComparison, Ratio } from '../../run/result.ts';
 import { capital, eitherOf } from '../../words/list.ts';
-import { counted } from '../../words/number.ts';
 
 /** Why two cells cannot be compared: briefly for a table, and as a clause. */
 const OBSTACLES: Readonly<
@@ -40,11 +39,6 @@ export const MORE_RUNS_HINT = 'More replications may show a difference.';
 /** The note for a figure whose values would be higher if unanswered or open requests counted. @param where `with pick leader`, or empty */
 export function unansweredNote(where: string): string {
   return capital(`${where && `${where}, `}the values leave out requests that were still open when the runs ended.`);
-}
-
-/** The headline for a large difference that is not significant. @param means `Start-up time: 26 s with A and 49 s with B` */
-export function undecidedText(means: string, pairs: number): string {
-  return `Undecided after ${counted(pairs, 'run')} each. ${means}. Add replications to find out whether this difference is real.`;
 }
 
 /** An outcome in a few words: `faster`, `no significant difference`. */

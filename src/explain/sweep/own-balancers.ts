@@ -10,10 +10,10 @@ import { SHIPPED_CHOICES } from '../../scenario/choices.ts';
 import { sentences } from '../../words/list.ts';
 import { phraseIn } from '../report/successful-latency.ts';
 import { labelOf } from './axis-words.ts';
-import { comparisonAnswer, undecidedClause } from './comparison-answer.ts';
+import { comparisonAnswer } from './comparison-answer.ts';
 import { rangeAnswer } from './course-answer.ts';
 import { gridTitle } from './grid.ts';
-import { compareMetric, comparisonsOf, onlyValue, undecidedRow } from './sweep-comparison.ts';
+import { compareMetric, comparisonsOf, onlyValue } from './sweep-comparison.ts';
 import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 /** At most this many values get a sentence. The tables have the others. */
@@ -43,9 +43,8 @@ export function ownBalancerTexts(swept: SweptScenario, headline: string): readon
     const isReference = comparison === main && value === comparison.reference;
     if (ofValue.rows.length > 0) {
       const { answer, contrary } = comparisonAnswer(ofValue);
-      const undecided = undecidedRow(ofValue);
-      const result = undecided ? `${undecidedClause(undecided, ofValue)}.` : withoutTitle(answer);
-      if (answer !== headline) texts.push(sentences(`${title}: ${result}`, contrary));
+      if (answer !== headline)
+        texts.push(sentences(`${title}: ${withoutTitle(answer)}`, contrary && `But ${contrary}.`));
     } else if (cells.length > 0 && !isReference) {
       // Random samples have no pairs to compare, so give the range of the means.
       texts.push(`${title}: ${withoutTitle(rangeAnswer({ ...grid, cells }).answer)}`);

@@ -13,7 +13,7 @@
 
 import { greatest } from 'd3-array';
 import { partialRankCorrelation } from '../../analysis/statistics/partial-correlation.ts';
-import { listed, sentences } from '../../words/list.ts';
+import { listed } from '../../words/list.ts';
 import { countText } from '../../words/number.ts';
 import { labelOf, type WordedAxis } from './axis-words.ts';
 import type { ComparisonTable } from './comparison-table.ts';
@@ -81,18 +81,14 @@ function columnsOf(
   return values.map(({ value }) => ({ value, numbers: own.map((each) => Number(each === value)) }));
 }
 
-/** `It follows one-way delay most closely, then balancer. No significant effect: value-size.` Empty without a ranking. */
+/** Names the settings that have a significant effect, or else those that have none. Empty without a ranking. */
 export function rankingText(ranking: readonly RankedSetting[]): string {
   const namesOf = (some: readonly RankedSetting[]) => some.map(({ axis }) => axis.name);
-  const [first, ...further] = namesOf(ranking.filter(({ isSignificant }) => isSignificant));
-  const without = namesOf(
-    ranking.filter(({ isSignificant, correlation }) => !isSignificant && correlation !== undefined),
-  );
-  return sentences(
-    first &&
-      `Of the varied settings, it correlates most strongly with ${first}${further.map((name) => `, then ${name}`).join('')}.`,
-    without.length > 0 ? `No significant effect: ${listed(without)}.` : '',
-  );
+  const significant = namesOf(ranking.filter(({ isSignificant }) => isSignificant));
+  if (significant.length > 0)
+    return `Of the varied settings, it correlates most strongly with ${significant.join(', then ')}.`;
+  const tested = namesOf(ranking.filter(({ correlation }) => correlation !== undefined));
+  return tested.length > 0 ? `No significant effect: ${listed(tested)}.` : '';
 }
 
 /** The ranking as a single table, or no table if there is no ranking. */

@@ -1,10 +1,10 @@
 /*
- * The summary that is printed above a sweep's tables.
+ * What a sweep says in words: its headline, and below it the remarks and the caveats.
  *
- * The summary has at most three sentences: where the assertions fail, if there are any; the result in the main metric; and what
- * contradicts that result, or else the axis that it depends on. A balancer from a plug-in adds a sentence, and so do the runs' start
- * conditions (condition-notes.ts). The *caveats* are what the reader has to know to trust it, and are never left out.
- * A *harm* is a metric of what users suffer, such as lost writes or failed requests.
+ * The *headline* has at most two sentences. It says where the assertions fail, if there are any, and gives the result in the main
+ * metric. If there is room, it adds what contradicts that result, or else what the result depends on. The *remarks* are the harms
+ * that the main metric hides, the runs' start conditions (condition-notes.ts), and how a balancer from a plug-in did. The *caveats*
+ * are what the reader has to know to trust the numbers. A *harm* is a metric of what users suffer, such as failed requests.
  */
 
 import { greatest } from 'd3-array';
@@ -39,19 +39,15 @@ import { comparisonsOf, meansOf, otherAxisEffect, type SweepComparison, undecide
 import type { Focus } from './sweep-focus.ts';
 import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
-/** Its `reason` is the rest of the summary followed by the caveats. A terminal prints the tables between the two. */
+/** `answer` is the headline's first sentence, and `reason` its second, which may be empty. */
 interface SweepAnswer extends Headline {
-  /** Whether the headline is the outcome of the assertions. */
+  /** Whether the headline begins with the outcome of the assertions. */
   readonly isAboutAssertions: boolean;
-  /** The beginning of `summary`: what the headline depends on, such as who was elected. */
-  readonly conditions: string;
-  readonly summary: string;
+  readonly remarks: string;
   readonly caveats: string;
-  /** The metric and the axis that the summary is about. */
+  /** The metric and the axis that the headline is about. */
   readonly focus: Focus;
 }
-
-const MAX_SENTENCES = 3;
 
 /** @param tabulated the metrics that the caller shows in tables of its own */
 export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] = []): SweepAnswer {
@@ -62,15 +58,17 @@ export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] =
   const asserted = assertionAnswer({ ...grid, cells: swept.cells }, swept.assertions ?? [], swept.planned);
   const result = resultOf(main, swept);
 
-  // Details refer to the main result, and would be misread after any other result, so they appear only if there is none.
-  const tradeOffs = others.filter(({ isOfPart }, i) => i === 0 || isOfPart).map((each) => resultOf(each, swept).answer);
-  const further = [result.contrary, ...tradeOffs, main && otherAxisText(main, swept)].filter(Boolean);
-  const following = further.length > 0 ? further : result.details;
-  const all = [asserted?.answer, result.answer, rankingText(rankSettings(grid)), ...following];
-  const [answer = '', ...rest] = all.filter(Boolean).slice(0, MAX_SENTENCES);
+  // A detail could be taken to be about a harm, so it appears only if there is none.
+  const harms = others.filter(({ isOfPart }, i) => i === 0 || isOfPart).map((each) => resultOf(each, swept).answer);
+  const dependence = rankingText(rankSettings(grid)) || (main ? otherAxisText(main, swept) : '');
+  const addition = dependence || (harms.length > 0 ? '' : result.detail);
+  // After the assertions, the result shares its sentence with what contradicts it, and an addition becomes a remark.
+  const [answer, reason, displaced] = asserted
+    ? [asserted.answer, withContrary(result), result.contrary ? '' : addition]
+    : [result.answer, result.contrary ? `But ${result.contrary}.` : addition, ''];
   const cells = namedCellsOf(swept.cells, grid.axes);
-  const conditions = sentences(leaderNote(cells), balancerAxisOf(swept.axes) && oneEndpointNote(cells));
-  const summary = sentences(conditions, ...rest, ...ownBalancerTexts(swept, result.answer));
+  const conditions = [leaderNote(cells), balancerAxisOf(swept.axes) && oneEndpointNote(cells)];
+  const remarks = sentences(displaced, ...harms, ...conditions, ...ownBalancerTexts(swept, result.answer));
 
   const caveats = sentences(
     asserted?.reason,
@@ -85,15 +83,11 @@ export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] =
     kubernetesNotes(grid),
     fileAxesText(grid, swept),
   );
-  return {
-    answer,
-    isAboutAssertions: asserted !== undefined,
-    conditions,
-    summary,
-    caveats,
-    reason: sentences(summary, caveats),
-    focus,
-  };
+  return { answer, reason, isAboutAssertions: asserted !== undefined, remarks, caveats, focus };
+}
+
+function withContrary({ answer, contrary }: ResultSentences): string {
+  return contrary === '' ? answer : `${answer.slice(0, -1)}, but ${contrary}.`;
 }
 
 function resultOf(comparison: SweepComparison | undefined, swept: SweptScenario): ResultSentences {
@@ -101,7 +95,7 @@ function resultOf(comparison: SweepComparison | undefined, swept: SweptScenario)
     return comparisonAnswer(comparison, yardstickOf(comparison.grid.metric, swept.assertions));
   }
   const { answer, reason } = comparison ? trendAnswer(comparison) : rangeAnswer(analysisOf(swept).grid);
-  return { answer, contrary: '', details: [reason] };
+  return { answer, contrary: '', detail: reason };
 }
 
 /** `But varying disk changes the request latency: from 2 ms with disk = nvme to 9 ms with disk = hdd (both with members = 3).` */

@@ -162,8 +162,9 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
     ...(source === undefined ? [] : [`Measured on a real cluster: ${source}.`]),
     ...(swept.notes ?? []),
   ];
-  const { answer, reason } = sweepAnswer(swept);
-  return { question, answer, reason, figure, table, notes, ...(failed.length > 0 && { statesFailure: true }) };
+  const { answer, reason, remarks, caveats } = sweepAnswer(swept);
+  const words = { question, answer, reason, remarks: sentences(remarks, caveats) };
+  return { ...words, figure, table, notes, ...(failed.length > 0 && { statesFailure: true }) };
 }
 
 /** An interval narrower than this share of the highest value is invisible in the chart. */

@@ -144,8 +144,9 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
         {{ form.showsRatios ? 'Show the values' : 'Show the ratios' }}
       </button>
       <p role="status">
-        <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.summary) }}</template>
+        <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.reason) }}</template>
       </p>
+      <p v-if="answer?.remarks">{{ unbroken(answer.remarks) }}</p>
       <p v-for="warning in warnings" :key="warning" class="warning">Warning: {{ unbroken(warning) }}</p>
       <details v-if="answer?.caveats" class="caveats">
         <summary>Caveats</summary>

@@ -35,11 +35,12 @@ export function* sweepSummary(
   const metrics = [
     ...new Set([analysisOf(swept).focus.metric, ...(asked ? inReadingOrder(asked) : headlinesOf(cells))]),
   ];
-  const { answer, summary, caveats } = sweepAnswer(swept, metrics);
+  const { answer, reason, remarks, caveats } = sweepAnswer(swept, metrics);
   const isPartial = planned.length > cells.length;
   const paragraphs = [
     isPartial ? `This covers only ${countText(cells.length)} of the sweep's ${countText(planned.length)} runs.` : '',
-    sentences(answer, summary),
+    sentences(answer, reason),
+    remarks,
     caveats,
     "Each table has the mean of a cell's runs, ± its 95 % confidence interval. A single run has no interval.",
   ];

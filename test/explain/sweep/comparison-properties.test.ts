@@ -101,8 +101,9 @@ describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
   }, async () => {
     const sometimes = new Sometimes('a shortened table', 'a range', 'a course', 'no significant difference');
     const property = fc.property(sweeps, (sweep) => {
-      const { answer, reason } = sweepAnswer(sweep);
-      const summary = `${answer} ${reason}`;
+      const { answer, reason, remarks, caveats } = sweepAnswer(sweep);
+      const summary = [answer, reason, remarks, caveats].join(' ');
+      for (const sentence of [answer, reason]) expect(sentence).not.toContain('. ');
       const comparisons = comparisonsOf(sweep);
       const tables = comparisons.map(comparisonTable);
       const inTables = numbersIn(tables.flatMap(({ title, head, rows }) => [title, ...head, ...rows.flat()]).join(' '));

@@ -13,7 +13,7 @@ function noteWith(leaders: Readonly<Record<string, readonly string[]>>): string 
     const leader = leaders[run.cell[DISK]!]![run.replication];
     return leader ? { ...run, conditions: { election: { leader, kinds: [['m1'], ['m2', 'm3']] } } } : run;
   });
-  return sweepAnswer({ ...swept, cells }).conditions;
+  return sweepAnswer({ ...swept, cells }).remarks;
 }
 
 test('if each kind of member led each cell equally often, the summary names the leaders without a warning', () => {

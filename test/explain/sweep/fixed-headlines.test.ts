@@ -28,7 +28,7 @@ const HEADLINES: Readonly<Record<string, RightHeadline>> = {
     metric: 'Time without writes',
     baseline: 'round robin',
     winners: ['none'],
-    says: /^Undecided after five runs each/,
+    says: /^Time without writes: undecided .* Add replications/,
   },
   deadline: {
     metric: 'Failed requests',

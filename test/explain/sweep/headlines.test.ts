@@ -31,7 +31,7 @@ describe('a sweep with assertions', () => {
   test('leads with the failing cells, focuses on the asserted metric, and mentions a full database', () => {
     const { answer, reason, focus } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
     expect(answer).toBe('Failed: api_latency_p99 < 1s, at nodes = 10000 and above (passed up to nodes = 5000).');
-    expect(reason).toContain('Wherever it fails, the database is over its quota from the start.');
+    expect(caveats).toContain('Wherever it fails, the database is over its quota from the start.');
     expect(focus.metric).toBe('api_latency_p99');
   });
 
@@ -49,7 +49,7 @@ describe('a sweep with assertions', () => {
     expect(
       sweepAnswer({ ...sweep, text: 'name: a\nworkload: { kind: kubernetes }\nstop: { after: 9s }', assertions })
         .answer,
-    ).toMatch(/^Failed: .* At least one of them fails in all 4 cells/);
+    ).toMatch(/^Failed: .*; at least one of them fails in all 4 cells/);
   });
 
   test.each([
@@ -97,7 +97,7 @@ describe('the subject of a headline', () => {
   }));
 
   test("is the baseline's axis, with a note on the axes that the scenario file adds", () => {
-    const { answer, reason } = sweepAnswer({
+    const { answer, caveats } = sweepAnswer({
       ...sweep,
       axis: 'cluster.members',
       baseline: '3',
@@ -106,7 +106,7 @@ describe('the subject of a headline', () => {
     expect(answer).toMatch(
       /^Request latency: with no added delay and round robin, members = 7 takes 1.29 times as long as members = 3/,
     );
-    expect(reason).toContain('The scenario file itself varies one-way delay and balancer.');
+    expect(caveats).toContain('The scenario file itself varies one-way delay and balancer.');
   });
 
   test('defaults to the balancer, even if the command line varies other axes', () => {

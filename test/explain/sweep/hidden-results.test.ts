@@ -13,9 +13,9 @@ test('an undecided headline does not hide a clear effect of another axis', () =>
     }),
     2,
   );
-  const { answer, summary } = sweepAnswer(sweep);
-  expect(answer).toMatch(/^Undecided/);
-  expect(summary).toContain('Varying disk changes');
+  const { answer, reason } = sweepAnswer(sweep);
+  expect(answer).toMatch(/^Start-up time: undecided/);
+  expect(reason).toContain('Varying disk changes');
 });
 
 test('a table without errors does not hide the unanswered requests', () => {

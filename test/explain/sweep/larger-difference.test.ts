@@ -33,16 +33,16 @@ const CLEAR_GAIN: Row = [74, 13];
 const NOISY_GAIN: Row = [195, 53, 'noisy'];
 
 test('a tiny gain is not called small if a large gain is merely not significant', () => {
-  const { answer, summary } = sweepAnswer(alongDelay([TINY_GAIN, NOISY_GAIN]));
+  const { answer, reason } = sweepAnswer(alongDelay([TINY_GAIN, NOISY_GAIN]));
   expect(answer).toContain('with no added delay, pick leader is 1.13 times as fast');
-  expect(summary).toBe(
+  expect(reason).toBe(
     'A larger difference is not significant (at 15 ms one-way delay, 142 ms with pick leader and 195 ms with round robin).',
   );
 });
 
 test('the largest significant difference is not called the largest if the table has a larger one', () => {
-  const { summary } = sweepAnswer(alongDelay([TINY_GAIN, CLEAR_GAIN, NOISY_GAIN]));
-  expect(summary).toMatch(/^A larger difference is not significant \(at 30 ms[^)]*\)\.$/);
+  const { reason } = sweepAnswer(alongDelay([TINY_GAIN, CLEAR_GAIN, NOISY_GAIN]));
+  expect(reason).toMatch(/^A larger difference is not significant \(at 30 ms[^)]*\)\.$/);
 });
 
 test('a larger difference that is significant but not material is named as the table names it', () => {
@@ -51,17 +51,17 @@ test('a larger difference that is significant but not material is named as the t
     [40, 20],
     [1000, 100],
   ];
-  expect(sweepAnswer(alongDelay(rows, { metric: 'errors' })).summary).toMatch(/^A larger difference is not material/);
+  expect(sweepAnswer(alongDelay(rows, { metric: 'errors' })).reason).toMatch(/^A larger difference is not material/);
 });
 
 test('the largest difference is still called so if a noisy difference is smaller', () => {
-  const { summary } = sweepAnswer(alongDelay([TINY_GAIN, CLEAR_GAIN, [195, 5, 'noisy']]));
-  expect(summary).toMatch(/^The largest difference is 61\S* ms versus 74\S* ms, at 15 ms/);
+  const { reason } = sweepAnswer(alongDelay([TINY_GAIN, CLEAR_GAIN, [195, 5, 'noisy']]));
+  expect(reason).toMatch(/^The largest difference is 61\S* ms versus 74\S* ms, at 15 ms/);
 });
 
 test('a gain that is small in every row is still called small, with the largest difference of the table', () => {
-  const { summary } = sweepAnswer(alongDelay([TINY_GAIN, [2, 0.4, 'noisy']]));
-  expect(summary).toMatch(/^The difference is small: at most 0\.40* ms[^.]*\.$/);
+  const { reason } = sweepAnswer(alongDelay([TINY_GAIN, [2, 0.4, 'noisy']]));
+  expect(reason).toMatch(/^The difference is small: at most 0\.40* ms[^.]*\.$/);
 });
 
 test('a headline about one of many named cells does not call the difference small either', () => {
@@ -69,16 +69,16 @@ test('a headline about one of many named cells does not call the difference smal
   const swept = madeUpSweep({ [DISK]: Object.keys(rows), [BALANCER]: BALANCERS }, ([disk, balancer], replication) => ({
     wait_mean: measured(rows[disk!]!, balancer!, replication),
   }));
-  const { summary } = sweepAnswer(swept);
-  expect(summary).toContain('At the other end');
-  expect(summary).not.toContain('small');
+  const { reason } = sweepAnswer(swept);
+  expect(reason).toContain('At the other end');
+  expect(reason).not.toContain('small');
 });
 
 test.each([[BALANCERS], [[...BALANCERS, 'nearest']]])('a shortened table of %j shows the quoted row', (balancers) => {
   // The last row is neither the first, the weakest nor the most undecided, and does not have an extreme factor.
   const rows: Row[] = [[10, 0.1, 'noisy'], [10, 4, 'noisy'], ...range(45).map(() => CLEAR_GAIN), [400, 50, 'noisy']];
   const swept = alongDelay(rows, { balancers });
-  expect(sweepAnswer(swept).summary).toMatch(/A larger difference .* 350 ms with pick.leader/);
+  expect(sweepAnswer(swept).reason).toMatch(/A larger difference .* 350 ms with pick.leader/);
   const [main] = comparisonsOf(swept);
   for (const table of [comparisonTable(main!), terminalTable(main!)]) {
     expect(table.rows).toHaveLength(40);

@@ -66,15 +66,15 @@ describe("the summary of a sweep with the user's own balancer", () => {
   });
 
   test("reports that balancer's result if the headline is about another balancer", () => {
-    const { answer, summary } = sweepAnswer(sweepOf(80));
+    const { answer, remarks } = sweepAnswer(sweepOf(80));
     expect(answer).not.toContain('mine');
-    expect(summary).toMatch(/Your balancer mine.* 1\.25 times as fast/);
+    expect(remarks).toMatch(/Your balancer mine.* 1\.25 times as fast/);
   });
 
   test('does not repeat the headline', () => {
-    const { answer, summary } = sweepAnswer(sweepOf(10));
+    const { answer, remarks } = sweepAnswer(sweepOf(10));
     expect(answer).toContain('mine');
-    expect(summary).not.toContain('Your balancer');
+    expect(remarks).not.toContain('Your balancer');
   });
 });
 

@@ -14,7 +14,7 @@ function summaryOf(means: Record<string, readonly [number, number]>): string {
       ]),
     ),
   );
-  return sweepAnswer({ ...swept, metric: 'wait_mean' }).summary;
+  return sweepAnswer({ ...swept, metric: 'wait_mean' }).remarks;
 }
 
 const FASTER = { wait_mean: [50, 40], put_latency_mean: [60, 42] } as const;
@@ -45,6 +45,6 @@ test.each([
     }),
   );
   expect(
-    /varying one-way delay changes the request latency: from 10 ms .* to 100 ms/.test(sweepAnswer(swept).summary),
+    /varying one-way delay changes the request latency: from 10 ms .* to 100 ms/.test(sweepAnswer(swept).reason),
   ).toBe(isNamed);
 });

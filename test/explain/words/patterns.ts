@@ -95,8 +95,8 @@ export function patternsText(): string {
     ...comparisonParagraphs(),
     '# Sweeps',
     ...Object.entries(sweeps()).map(([name, sweep]) => {
-      const { answer, reason } = sweepAnswer(sweep);
-      return paragraph(name, [answer, reason]);
+      const { answer, reason, remarks, caveats } = sweepAnswer(sweep);
+      return paragraph(name, [answer, reason, ...[remarks, caveats].filter(Boolean)]);
     }),
     '# Drills',
     ...Object.entries(drillVerdicts()).map(([name, { answer, reason }]) => paragraph(name, [answer, reason])),

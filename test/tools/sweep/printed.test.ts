@@ -119,8 +119,8 @@ test('a large difference in two runs is undecided, whereas a small one is not si
   const startUps = (slowSec: readonly number[]): SweptScenario =>
     madeUpSweep({ [DISK]: ['ssd', 'slow'] }, ([disk], run) => ({ total: disk === 'ssd' ? 26 : slowSec[run]! }), 2);
   expect(sweepAnswer(startUps([45, 53]))).toMatchObject({
-    answer:
-      'Undecided after two runs each. Start-up time: 49 s with disk = slow and 26 s with disk = ssd. Add replications to find out whether this difference is real.',
+    answer: 'Start-up time: undecided (49 s with disk = slow and 26 s with disk = ssd).',
+    caveats: expect.stringContaining('Add replications'),
     reason: '',
   });
   expect(sweepAnswer(startUps([26, 27])).answer).toContain('no significant difference');
