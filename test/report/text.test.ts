@@ -63,7 +63,6 @@ test("a run's text output shows latency quantiles on one line, and each member's
   };
   const text = runText(result, { setup: '2 members', removed: [] }, PLAIN);
   expect(text).toMatch(/^x {2}seed 1\n2 members\n/);
-  expect(text).toContain('\nlget_latency: Latency of successful linearizable reads\n');
   expect(text).toMatch(/lget_latency +3\.250 +3 +7\.500 +9 /);
   expect(text).toMatch(/total +12\.50 +s/);
   expect(text).toMatch(/m1 +follower +30 +75\.0 %$/m);

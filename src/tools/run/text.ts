@@ -7,15 +7,13 @@ import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../../
 import { boundText, significantDigitsText } from '../../report/numbers.ts';
 import { type Colors, renderTable } from '../../report/table.ts';
 import { requestCount } from '../../run/measuring/meters/traffic.ts';
-import { parseMetric } from '../../run/measuring/metric-key.ts';
-import { declarationOf, headlinesOf, STATISTICS } from '../../run/measuring/metrics.ts';
+import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.ts';
+import { headlinesOf, STATISTICS } from '../../run/measuring/metrics.ts';
 import type { MemberSummary, RunResult } from '../../run/result.ts';
 import { readableUnit } from '../../words/number.ts';
 
 const MAX_TIMELINE_LINES = 20;
-
-/** Metrics whose names are not self-explanatory, so the legend describes them. */
-const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap', 'no_writes'];
+const REQUEST_KINDS = ['put_latency', 'lget_latency', 'sget_latency', 'txn_latency', 'delete_latency'];
 
 /** What the text says besides the result. */
 interface RunContext {
@@ -30,7 +28,7 @@ export function runText(result: RunResult, { setup, removed }: RunContext, color
   const { manifest } = result;
   const name = (manifest.scenario as { name?: unknown } | null)?.name;
   const all = Object.keys(result.metrics);
-  const headlines = withoutRepeatedWait(headlinesOf([result]), result);
+  const headlines = withoutRepeatedWait(withoutRequestKinds(headlinesOf([result])), result);
   const replication = manifest.replication === 0 ? '' : `, replication ${manifest.replication}`;
   const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}${replication}\n${setup}`];
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
@@ -38,12 +36,17 @@ export function runText(result: RunResult, { setup, removed }: RunContext, color
   if (result.members.length > 0) parts.push(membersText(result.members, removed, color));
   const omitted = all.length - headlines.length;
   const more = `${omitted} more ${omitted === 1 ? 'metric' : 'metrics'}: --metrics "*"; descriptions: etcdsim list metrics`;
-  const notes = [...legend(headlines), ...(omitted > 0 ? [more] : [])];
-  if (notes.length > 0) parts.push(notes.map((note) => color.dim(note)).join('\n'));
+  if (omitted > 0) parts.push(color.dim(more));
   return `${parts.join('\n\n')}\n`;
 }
 
-/** If all requests are of one kind and succeed, the row `wait` would only repeat the row of that kind. */
+/** If each stream has a row, the rows by kind of request would show the same requests again. */
+function withoutRequestKinds(names: readonly string[]): readonly string[] {
+  const hasStreams = names.some((name) => isOfFamily(name, 'latency_*'));
+  return hasStreams ? names.filter((name) => !REQUEST_KINDS.includes(parseMetric(name).quantity)) : names;
+}
+
+/** If all requests are of one kind or stream and succeed, the row `wait` would only repeat that row. */
 function withoutRepeatedWait(names: readonly string[], { metrics }: RunResult): readonly string[] {
   const rowOf = (quantity: string): string =>
     STATISTICS.map((statistic) => metrics[`${quantity}_${statistic}`])
@@ -62,17 +65,6 @@ export function breakdownText({ metrics }: RunResult, color: Colors): string {
     color,
   );
   return `${table}\n${sequentialRequestsText(metrics)}`;
-}
-
-function legend(metrics: readonly string[]): readonly string[] {
-  const declared = new Set(metrics.flatMap((name) => declarationOf(name) ?? []));
-  const afterFault = metrics.some((name) => name.startsWith('after_fault_'))
-    ? ['after_fault_*: Measured from the last fault']
-    : [];
-  const explained = [...declared]
-    .filter(({ name }) => OPAQUE_NAMES.includes(name))
-    .map(({ name, help }) => `${name}: ${help}`);
-  return [...explained, ...afterFault];
 }
 
 /** The metrics of these names: first those with a mean and quantiles, one per line, then single values. */

@@ -95,9 +95,20 @@ test('the verdict can name a plug-in fault as the cause', { tags: 'slow' }, asyn
   expect(plain(stdout)).toMatch(/"flapping" on m1 \(1 to 4 s\) caused/);
 });
 
-test('a run with an outage explains both longest_gap and no_writes', async () => {
+test('a run leaves the definitions of its metrics to `list metrics`', async () => {
   const { stdout } = await invoke('run', written(), '--jobs', '1');
-  expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: Time in which no leader /m);
+  expect(stdout).toMatch(/^no_writes +\d.*descriptions: etcdsim list metrics$/ms);
+  expect(stdout).not.toContain('Time in which no leader');
+  expect((await invoke('list', 'metrics', 'no_writes')).stdout).toContain('Time in which no leader');
+});
+
+test('a run with streams has a row for each stream, and only its data has those for each kind of request', async () => {
+  const streams = '{ writes: { operation: put, count: 5 }, reads: { operation: get, count: 5 } }';
+  const file = written(`name: streams\nworkload: { kind: mixed, streams: ${streams} }`);
+  const { stdout } = await invoke('run', file, '--jobs', '1');
+  expect(stdout.match(/^(wait|\w*latency\w*)(?= )/gm)).toEqual(['wait', 'latency_reads', 'latency_writes']);
+  for (const format of ['csv', 'json'])
+    expect((await invoke('run', file, '--format', format, '--jobs', '1')).stdout).toContain('put_latency_mean');
 });
 
 test('the verdict on a failed assertion appears only once if stderr is redirected to stdout', {
