@@ -34,7 +34,6 @@ const ADVICE = [
   'For more, add --metrics',
   'There is a trade-off',
   'That comes at a cost',
-  'The table shows more differences',
   'A drill does not judge how long pods take',
   // These describe the scenario or the table, and not a run.
   'Requests are the API calls of users',

@@ -47,62 +47,44 @@ import {
   winnerOf,
 } from './sweep-comparison.ts';
 
-/** What a headline can say about one metric. All but `answer` may be empty. */
+/** What a headline can say about one metric. */
 export interface ResultSentences {
   readonly answer: string;
   /** A clause on a difference in the other direction, without which the answer would mislead, and on where the winner changes. */
-  readonly contrary: string;
+  readonly contrary?: string;
   /** Said if there is room. */
-  readonly detail: string;
+  readonly detail?: string;
 }
 
 export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): ResultSentences {
+  const metric = gridTitle(comparison.grid);
   const undecided = undecidedRow(comparison);
-  if (undecided !== undefined) {
-    return {
-      answer: `${gridTitle(comparison.grid)}: ${undecidedClause(undecided, comparison)}.`,
-      contrary: '',
-      detail: '',
-    };
-  }
+  if (undecided !== undefined) return { answer: `${metric}: ${undecidedClause(undecided, comparison)}.` };
 
   const [whole, ...others] = comparison.findings as readonly [Finding, ...Finding[]];
   const first = fitToOneSentence(whole, comparison);
-  const contrary = others.find((each) => winnerOf(each) !== undefined && winnerOf(each) !== winnerOf(first));
   const isUntested = first.outcome.kind === 'different' && !first.outcome.isTested && !comparison.hiddenRows;
-  const isOneOfMany = first !== whole && isNotable(first.outcome);
-  const title = `${gridTitle(comparison.grid)}${isUntested ? ', in one run each' : ''}`;
-  const { small, largest } = sizeTexts(first, comparison, yardstick);
-  return {
-    answer: `${title}: ${noDifferenceText(comparison) ?? findingText(first, comparison)}.`,
-    contrary: contrary === undefined ? '' : contraryClause(contrary, comparison),
-    detail: small || (isOneOfMany ? otherEndText(first, comparison) : largest),
-  };
-}
-
-function contraryClause(finding: Finding, comparison: SweepComparison): string {
-  const crossover = crossoverClause(comparison, finding.largest);
-  return `${findingText(fitToOneSentence(finding, comparison), comparison)}${crossover && `; ${crossover}`}`;
+  const answer = `${metric}${isUntested ? ', in one run each' : ''}: ${noDifferenceText(comparison) ?? findingText(first, comparison)}.`;
+  const contrary = others.find((each) => winnerOf(each) !== undefined && winnerOf(each) !== winnerOf(first));
+  if (contrary === undefined) return { answer, detail: detailText(first, comparison, yardstick) };
+  const crossover = crossoverClause(comparison, contrary.largest);
+  const difference = findingText(fitToOneSentence(contrary, comparison), comparison);
+  return { answer, contrary: `${difference}${crossover && `; ${crossover}`}` };
 }
 
 /**
- * The sentences that call a difference small, or the largest. A reader checks both against the whole table, so they allow for a
- * larger difference that the headline has left out.
+ * Calls the difference small, or gives the other end of its range, or its largest value. A reader checks that against the whole
+ * table, so it allows for a larger difference that the headline has left out.
  */
-function sizeTexts(
-  headline: Finding,
-  comparison: SweepComparison,
-  yardstick: Yardstick | undefined,
-): { readonly small: string; readonly largest: string } {
-  const { rows, grid } = comparison;
+function detailText(headline: Finding, comparison: SweepComparison, yardstick: Yardstick | undefined): string {
+  const { rows, grid, findings } = comparison;
   const larger = largerUnclearRow(comparison);
   const pairs = rows.filter((row) => isNotable(row.outcome) || row === larger).map(({ paired }) => paired!);
   const small = smallDifferenceText(pairs, yardstick, unitText(grid, grid.metric));
-  if (larger === undefined) return { small, largest: largestText(headline, comparison) };
-  return {
-    small,
-    largest: `A larger difference is ${resultField(larger, comparison)} (${bothMeansText(larger, comparison)}).`,
-  };
+  if (small !== '') return small;
+  if (headline !== findings[0] && isNotable(headline.outcome)) return otherEndText(headline, comparison);
+  if (larger === undefined) return largestText(headline, comparison);
+  return `A larger difference is ${resultField(larger, comparison)} (${bothMeansText(larger, comparison)}).`;
 }
 
 /** `at 15 ms one-way delay, 26 s with pick leader and 49 s with round robin` */
@@ -189,8 +171,7 @@ function versusText(row: AxisComparison, { grid }: SweepComparison): string {
 /** A headline about the largest of many differences shows the best case, so this sentence adds the worst. */
 function otherEndText(headline: Finding, comparison: SweepComparison): string {
   const row = weakestRow(comparison);
-  if (row === undefined || versusText(row, comparison) === versusText(headline.largest, comparison))
-    return 'The table shows more differences.';
+  if (row === undefined || versusText(row, comparison) === versusText(headline.largest, comparison)) return '';
   if (isUndecided(row)) return `At the other end, the result is ${undecidedClause(row, comparison)}.`;
   return `At the other end, ${findingText({ ...headline, outcome: row.outcome, rows: [row], largest: row }, comparison)}.`;
 }

@@ -10,8 +10,8 @@ import type { AxisComparison } from '../../analysis/judging/comparison.ts';
 import { omitsUnanswered } from '../../analysis/judging/cut-short.ts';
 import { meansText, meanText, rangeText } from '../../report/numbers.ts';
 import { countText } from '../../words/number.ts';
-import type { Headline } from '../report/section.ts';
 import { describeCell } from './axis-words.ts';
+import type { ResultSentences } from './comparison-answer.ts';
 import { hidesDifference, isNotable } from './comparison-words.ts';
 import { type Grid, gridCells, gridTitle, unitText } from './grid.ts';
 import { numberOf } from './scatter.ts';
@@ -60,13 +60,13 @@ function quotedPoints({ grid, axis, rows, reference }: SweepComparison): readonl
   return intervalOf(lowest).ciHigh * EXTREMUM_FACTOR < Math.min(...endMeans) ? [...ends, lowest] : ends;
 }
 
-/** The rows whose means `trendAnswer` quotes. */
+/** The rows whose means `trendText` quotes. */
 export function trendRows(comparison: SweepComparison): readonly AxisComparison[] {
   return isTrend(comparison) ? quotedPoints(comparison).map(({ row }) => row) : [];
 }
 
 /** @param comparison must satisfy `isTrend` */
-export function trendAnswer(comparison: SweepComparison): Headline {
+export function trendText(comparison: SweepComparison): string {
   const { grid, axis } = comparison;
   const text = ({ value, mean }: Point): string => {
     const caveat = mean.notInjected ? ' (did not run as planned)' : '';
@@ -74,20 +74,20 @@ export function trendAnswer(comparison: SweepComparison): Headline {
   };
   const [first, last, between] = quotedPoints(comparison) as readonly [Point, Point, Point?];
   const leading = between === undefined ? [first] : [first, between];
-  return { answer: `${gridTitle(grid)}: ${leading.map(text).join(', ')}, and ${text(last)}.`, reason: '' };
+  return `${gridTitle(grid)}: ${leading.map(text).join(', ')}, and ${text(last)}.`;
 }
 
 /** For a sweep in which no two cells differ in one axis alone: the only mean, or the range of all. */
-export function rangeAnswer(grid: Grid): Headline {
+export function rangeAnswer(grid: Grid): ResultSentences {
   const cells = gridCells(grid);
-  if (cells.length === 0) return { answer: 'Nothing was measured.', reason: '' };
+  if (cells.length === 0) return { answer: 'Nothing was measured.' };
   const unit = unitText(grid, grid.metric);
   const means = cells.map(({ interval }) => interval);
   const range = `${gridTitle(grid)}: ${meansText(means, unit)}`;
   if (cells.length === 1) {
     const { ciLow, ciHigh, n, isLowerBound } = means[0]!;
     const interval = `The 95 % confidence interval over ${n} runs is ${rangeText([ciLow, ciHigh], unit)}.`;
-    return { answer: `${range}.`, reason: n > 1 && !isLowerBound ? interval : '' };
+    return { answer: `${range}.`, detail: n > 1 && !isLowerBound ? interval : '' };
   }
-  return { answer: `${range}, over the ${countText(cells.length)} cells.`, reason: '' };
+  return { answer: `${range}, over the ${countText(cells.length)} cells.` };
 }

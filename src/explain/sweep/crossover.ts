@@ -15,10 +15,9 @@ import { type SweepComparison, winnerOf } from './sweep-comparison.ts';
  * @param first the row whose lines are tried first
  */
 export function crossoverClause({ rows, axis, otherAxes }: SweepComparison, first: AxisComparison): string {
-  const decided = rows.filter(winnerOf);
   for (const along of otherAxes.filter(isNumeric)) {
     const fixed = [...(axis.values.length > 2 ? [axis] : []), ...otherAxes.filter((each) => each !== along)];
-    const lines = Map.groupBy(decided, ({ cell }) => describeCell(fixed, cell));
+    const lines = Map.groupBy(rows.filter(winnerOf), ({ cell }) => describeCell(fixed, cell));
     const valueIn = ({ cell }: AxisComparison) => cell[along.path];
     // The axis is named once: `between 0 ms and 15 ms one-way delay`, `between load = 1 and 2`.
     const [lowText, highText] = along.path === DELAY_AXIS ? [labelOf, settingOf] : [settingOf, labelOf];

@@ -21,7 +21,7 @@ import { describeCell, scenarioIn } from './axis-words.ts';
 import { kubernetesNotes } from './cell-notes.ts';
 import { comparisonAnswer, type ResultSentences, replicationsText } from './comparison-answer.ts';
 import { leaderNote, namedCellsOf, oneEndpointNote, phaseNote } from './condition-notes.ts';
-import { isTrend, rangeAnswer, trendAnswer } from './course-answer.ts';
+import { isTrend, rangeAnswer, trendText } from './course-answer.ts';
 import { cutShortHint } from './cut-short-hint.ts';
 import { falseAlarmsText } from './false-alarms.ts';
 import {
@@ -36,7 +36,6 @@ import {
 import { ownBalancerTexts } from './own-balancers.ts';
 import { rankingText, rankSettings } from './sample-ranking.ts';
 import { comparisonsOf, meansOf, otherAxisEffect, type SweepComparison, undecidedRow } from './sweep-comparison.ts';
-import type { Focus } from './sweep-focus.ts';
 import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 /** `answer` is the headline's first sentence, and `reason` its second, which may be empty. */
@@ -45,30 +44,28 @@ interface SweepAnswer extends Headline {
   readonly isAboutAssertions: boolean;
   readonly remarks: string;
   readonly caveats: string;
-  /** The metric and the axis that the headline is about. */
-  readonly focus: Focus;
 }
 
 /** @param tabulated the metrics that the caller shows in tables of its own */
 export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] = []): SweepAnswer {
-  const { grid, focus } = analysisOf(swept);
+  const { grid } = analysisOf(swept);
   const comparisons = comparisonsOf(swept);
   const [main, ...others] = comparisons;
   // The grid may have its metric in kB or MB, but limits are in bytes.
   const asserted = assertionAnswer({ ...grid, cells: swept.cells }, swept.assertions ?? [], swept.planned);
-  const result = resultOf(main, swept);
+  const { answer: finding, contrary, detail = '' } = resultOf(main, swept);
 
   // A detail could be taken to be about a harm, so it appears only if there is none.
   const harms = others.filter(({ isOfPart }, i) => i === 0 || isOfPart).map((each) => resultOf(each, swept).answer);
   const dependence = rankingText(rankSettings(grid)) || (main ? otherAxisText(main, swept) : '');
-  const addition = dependence || (harms.length > 0 ? '' : result.detail);
+  const addition = dependence || (harms.length > 0 ? '' : detail);
   // After the assertions, the result shares its sentence with what contradicts it, and an addition becomes a remark.
   const [answer, reason, displaced] = asserted
-    ? [asserted.answer, withContrary(result), result.contrary ? '' : addition]
-    : [result.answer, result.contrary ? `But ${result.contrary}.` : addition, ''];
+    ? [asserted.answer, contrary ? `${finding.slice(0, -1)}, but ${contrary}.` : finding, contrary ? '' : addition]
+    : [finding, contrary ? `But ${contrary}.` : addition, ''];
   const cells = namedCellsOf(swept.cells, grid.axes);
   const conditions = [leaderNote(cells), balancerAxisOf(swept.axes) && oneEndpointNote(cells)];
-  const remarks = sentences(displaced, ...harms, ...conditions, ...ownBalancerTexts(swept, result.answer));
+  const remarks = sentences(displaced, ...harms, ...conditions, ...ownBalancerTexts(swept, finding));
 
   const caveats = sentences(
     asserted?.reason,
@@ -83,19 +80,14 @@ export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] =
     kubernetesNotes(grid),
     fileAxesText(grid, swept),
   );
-  return { answer, reason, isAboutAssertions: asserted !== undefined, remarks, caveats, focus };
-}
-
-function withContrary({ answer, contrary }: ResultSentences): string {
-  return contrary === '' ? answer : `${answer.slice(0, -1)}, but ${contrary}.`;
+  return { answer, reason, isAboutAssertions: asserted !== undefined, remarks, caveats };
 }
 
 function resultOf(comparison: SweepComparison | undefined, swept: SweptScenario): ResultSentences {
   if (comparison !== undefined && !isTrend(comparison)) {
     return comparisonAnswer(comparison, yardstickOf(comparison.grid.metric, swept.assertions));
   }
-  const { answer, reason } = comparison ? trendAnswer(comparison) : rangeAnswer(analysisOf(swept).grid);
-  return { answer, contrary: '', detail: reason };
+  return comparison ? { answer: trendText(comparison) } : rangeAnswer(analysisOf(swept).grid);
 }
 
 /** `But varying disk changes the request latency: from 2 ms with disk = nvme to 9 ms with disk = hdd (both with members = 3).` */

@@ -163,8 +163,8 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
     ...(swept.notes ?? []),
   ];
   const { answer, reason, remarks, caveats } = sweepAnswer(swept);
-  const words = { question, answer, reason, remarks: sentences(remarks, caveats) };
-  return { ...words, figure, table, notes, ...(failed.length > 0 && { statesFailure: true }) };
+  const statesFailure = failed.length > 0;
+  return { question, answer, reason, remarks: sentences(remarks, caveats), figure, table, notes, statesFailure };
 }
 
 /** An interval narrower than this share of the highest value is invisible in the chart. */

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { analysisOf, type SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
 import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
 
 const BALANCERS = { [BALANCER]: ['round-robin', 'pick-leader'] };
@@ -14,7 +14,7 @@ test('a significant difference that is too small to matter does not hide a clear
     const tiny = 230 - (isLeader ? 0.17 + replication / 1e4 : 0);
     return { wait_mean: delay === '0ms' ? tiny : noisy, put_latency_mean: (isLeader ? 100 : 130) + replication };
   });
-  expect(sweepAnswer(swept).focus.metric).toBe('put_latency_mean');
+  expect(analysisOf(swept).focus.metric).toBe('put_latency_mean');
 });
 
 test('a count of slow calls does not hide a clear winner in the mean latency', () => {
@@ -23,7 +23,7 @@ test('a count of slow calls does not hide a clear winner in the mean latency', (
     const slowCalls = !isLeader && delay === '100ms' ? 24 + replication : 0;
     return { user_calls_over_1s: slowCalls, user_latency_mean: (isLeader ? 100 : 140) + replication };
   });
-  expect(sweepAnswer(swept).focus.metric).toBe('user_latency_mean');
+  expect(analysisOf(swept).focus.metric).toBe('user_latency_mean');
 });
 
 test.each([
@@ -34,7 +34,7 @@ test.each([
     const latency = (balancer === 'pick-leader' ? 300 : 440) + replication;
     return delay === '500ms' ? { api_calls_refused: 60 } : { user_latency_mean: latency };
   });
-  expect(sweepAnswer(swept).focus.metric).toBe('user_latency_mean');
+  expect(analysisOf(swept).focus.metric).toBe('user_latency_mean');
 });
 
 test.each([

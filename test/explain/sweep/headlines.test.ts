@@ -29,10 +29,10 @@ describe('a sweep with assertions', () => {
   const nodes = { [NODES]: ['1000', '5000', '10000', '20000'] };
 
   test('leads with the failing cells, focuses on the asserted metric, and mentions a full database', () => {
-    const { answer, reason, focus } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
+    const { answer, reason, caveats } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
     expect(answer).toBe('Failed: api_latency_p99 < 1s, at nodes = 10000 and above (passed up to nodes = 5000).');
     expect(caveats).toContain('Wherever it fails, the database is over its quota from the start.');
-    expect(focus.metric).toBe('api_latency_p99');
+    expect(reason).toMatch(/^API call latency, p99: /);
   });
 
   test.each([
@@ -144,7 +144,7 @@ test('the headline uses the metric that varies most among those that match a wil
 
 test.each([
   [80, /At the other end, .*81 s versus 101 s/],
-  [50.51, /The table shows more differences/],
+  [50.51, /^$/],
 ])(
   'the other end of a gain is given only if its printed means differ (50.5 s and %d s)',
   (onSlowDisksSec, expected) => {

@@ -6,6 +6,7 @@ import { comparisonTable } from '../../../src/explain/sweep/comparison-table.ts'
 import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
 import { comparisonsOf } from '../../../src/explain/sweep/sweep-comparison.ts';
 import { sweepFigure, sweepReport } from '../../../src/explain/sweep/sweep-report.ts';
+import { analysisOf } from '../../../src/explain/sweep/swept-scenario.ts';
 import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figures/figure.ts';
 import { colors } from '../../../src/report/table.ts';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
@@ -17,7 +18,7 @@ describe('the headline metric of a sweep', () => {
     const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) =>
       disk === 'ssd' ? figures(0, 0) : figures(1, NOISE[run]!),
     );
-    return sweepAnswer(sweep).focus.metric;
+    return analysisOf(sweep).focus.metric;
   };
 
   test('is not a metric whose difference is zero, small or insignificant', () => {
@@ -50,7 +51,6 @@ describe('the headline metric of a sweep', () => {
     }));
     expect(sweepAnswer(sweep)).toMatchObject({
       answer: 'Failed requests: nearest is better than random (0 versus 40).',
-      focus: { metric: 'errors' },
     });
   });
 });

@@ -3,7 +3,7 @@ import { withoutDistantQuota } from '../../../src/analysis/judging/projections.t
 import { findBaseline } from '../../../src/analysis/sweep/baseline.ts';
 import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
 import { sweepFigure } from '../../../src/explain/sweep/sweep-report.ts';
-import type { SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
+import { analysisOf, type SweptScenario } from '../../../src/explain/sweep/swept-scenario.ts';
 import { colors } from '../../../src/report/table.ts';
 import { printedSweep } from '../../../src/tools/sweep/printed.ts';
 import { invoke } from '../../cli/invoke.ts';
@@ -53,9 +53,9 @@ test('a sweep mentions a harm that is the same in all cells', () => {
 });
 
 test('a sweep compares along the faults axis only if the baseline selects it', () => {
-  expect(sweepAnswer({ ...MATRIX, axis: 'faults', baseline: '[]' }).focus.axis).toBe('faults');
+  expect(analysisOf({ ...MATRIX, axis: 'faults', baseline: '[]' }).focus.axis).toBe('faults');
   const sizes = madeUpSweep({ faults: FAULTS, 'cluster.members': ['3', '5'] }, () => ({ wait_mean: 1 }));
-  expect(sweepAnswer(sizes).focus.axis).toBe('cluster.members');
+  expect(analysisOf(sizes).focus.axis).toBe('cluster.members');
 });
 
 test('among named cases, the default baseline is round robin without a proxy', () => {
@@ -78,7 +78,7 @@ test('the summary of a sweep without requests uses peer traffic as its metric', 
     peer_sent: Number(members),
     virtual_time: 10,
   }));
-  expect(sweepAnswer(idle).focus.metric).toBe('peer_sent');
+  expect(analysisOf(idle).focus.metric).toBe('peer_sent');
 });
 
 test.each([
