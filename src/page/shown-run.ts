@@ -6,7 +6,7 @@ import { computed, ref, shallowRef, watch } from 'vue';
 import { keyMetricsOf } from '../explain/verdict/key-metrics.ts';
 import { verdictOf } from '../explain/verdict/verdict.ts';
 import { type NarratedEvent, storyOf } from '../explain/why/story.ts';
-import { faultSpans } from '../run/recording/fault-spans.ts';
+import { isElectionDueToLastFault } from '../run/recording/fault-spans.ts';
 import type { Recording } from '../run/recording/recording.ts';
 import { runTimeText } from '../search/narrative.ts';
 import { sentences } from '../words/list.ts';
@@ -58,8 +58,8 @@ export const keyMetrics = computed(() => {
   const run = session.run.value;
   if (run === undefined) return [];
   const hasFaults = [run, session.pinned.value].some((each) => each !== undefined && each.settings.faults.length > 0);
-  const hasLaterFaults = new Set(faultSpans(run.recording.moments).map(({ fromUs }) => fromUs)).size > 1;
-  return keyMetricsOf(run.result, currentVerdict.value?.figure?.metric, { hasFaults, hasLaterFaults });
+  const isElectionTimed = isElectionDueToLastFault(run.recording.moments);
+  return keyMetricsOf(run.result, currentVerdict.value?.figure?.metric, { hasFaults, isElectionTimed });
 });
 
 /** The time of the election that the dialog explains; undefined if the dialog is closed. */

@@ -148,18 +148,17 @@ const KINDS: readonly MetricKind[] = [
 
 const MAX_METRICS = 4;
 
-/** The few metrics that matter beside the answer. `hasLaterFaults` says that faults were injected at several times. */
+/** The few metrics that matter beside the answer. `isElectionTimed` says that the last fault cost the cluster its leader. */
 export function keyMetricsOf(
   result: RunResult,
   headlineMetric: string | undefined,
-  { hasFaults = false, hasLaterFaults = false } = {},
+  { hasFaults = false, isElectionTimed = true } = {},
 ): readonly KeyMetric[] {
   // The key metrics stand beside the verdict and the timeline, which begin at 0 s.
   const metrics = { ...result.metrics };
   const elections = leaderChangesSinceStart(metrics);
   if (elections !== undefined) metrics['leader_changes'] = { value: elections, unit: 'count' };
-  // That time counts from the last fault, which need not be the one that cost the cluster its leader.
-  if (hasLaterFaults) delete metrics['after_fault_new_leader'];
+  if (!isElectionTimed) delete metrics['after_fault_new_leader'];
   return KINDS.filter(({ metric, matters }) => {
     const { value, isSecondary } = metrics[metric] ?? {};
     return (

@@ -1,5 +1,6 @@
-import { faults, type Injection } from '../../model/faults/index.ts';
+import { disablesMember, faults, type Injection } from '../../model/faults/index.ts';
 import type { Observation } from '../../model/observations.ts';
+import { leadershipsOf } from '../measuring/leaderships.ts';
 import type { SummaryMoment } from '../summary/summary.ts';
 
 /** One injection of a fault, and how long it lasted. */
@@ -41,6 +42,18 @@ export function faultSpans(moments: readonly (Observation | SummaryMoment)[]): r
     }
   }
   return spans;
+}
+
+/** Whether an election can be timed from the last fault: all faults began together, or the last one alone disabled the leader. */
+export function isElectionDueToLastFault(moments: readonly Observation[]): boolean {
+  const spans = faultSpans(moments);
+  const lastUs = spans.at(-1)?.fromUs ?? 0;
+  if (spans.every(({ fromUs }) => fromUs === lastUs)) return true;
+  const leader = leadershipsOf(moments, lastUs).find(({ fromUs, toUs }) => fromUs < lastUs && toUs >= lastUs)?.member;
+  const disabling = spans.find(
+    ({ member, effect, toUs }) => member === leader && disablesMember(effect) && toUs > lastUs,
+  );
+  return disabling?.fromUs === lastUs;
 }
 
 /** Whether an injection leaves nothing acting. The span of a member's removal is open, since the member stays removed. */

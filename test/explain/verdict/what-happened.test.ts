@@ -5,6 +5,7 @@ import { isDated, wholeRunDamage } from '../../../src/analysis/judging/experimen
 import { keyMetricsOf } from '../../../src/explain/verdict/key-metrics.ts';
 import { verdictOf } from '../../../src/explain/verdict/verdict.ts';
 import { explainRun, parseScenario } from '../../../src/index.ts';
+import { isElectionDueToLastFault } from '../../../src/run/recording/fault-spans.ts';
 import { recorded } from '../../page/recorded.ts';
 
 type Settings = Readonly<Record<string, string>>;
@@ -22,12 +23,17 @@ function observed(set: Settings): string {
   return `${answer} ${reason}`;
 }
 
-test('the key metrics give the time until a new leader only if it is clear from which fault it counts', () => {
-  const { result } = recorded(PUTS, { faults: '[{ at: 1s, action: crash, target: m1 }]' });
-  const labels = (hasLaterFaults: boolean) =>
-    keyMetricsOf(result, undefined, { hasLaterFaults }).map(({ label }) => label);
-  expect(labels(false)).toContain('new leader after');
-  expect(labels(true)).not.toContain('new leader after');
+test.each([
+  [true, '{ at: 1s, action: crash, target: m1 }'],
+  [true, '{ at: 500ms, action: slow-disk, target: m1 }, { at: 1s, action: crash, target: m1 }'],
+  [false, '{ at: 500ms, action: crash, target: m1 }, { at: 1s, action: slow-disk, target: m2 }'],
+  [false, '{ at: 500ms, action: partition, target: m1 }, { at: 1s, action: crash, target: m1 }'],
+])('whether the key metrics time the election from the last fault: %s with %s', (isShown, faults) => {
+  const { result, recording } = recorded(PUTS, { faults: `[${faults}]` });
+  const isElectionTimed = isElectionDueToLastFault(recording.moments);
+  const labels = keyMetricsOf(result, undefined, { isElectionTimed }).map(({ label }) => label);
+  expect(result.metrics['leader_changes']!.value).toBe(1);
+  expect(labels.includes('new leader after')).toBe(isShown);
 });
 
 test('a damage without a time of its own has none after it was copied from a worker', () => {
