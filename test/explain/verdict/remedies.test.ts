@@ -40,7 +40,7 @@ test('a remedy that is blamed for a few failures gets its credit first', () => {
     'at: 8s, action: move-leader, target: m2',
   ]);
   expect(cause).toMatch(
-    /transfer to m2 \(at 8 s\) helps: without it, \d+ successful or open requests .* caused the failure/,
+    /transfer to m2 \(at 8 s\) helps: without it, \d+ successful (or open )?requests .* caused the failure/,
   );
 });
 

@@ -36,6 +36,18 @@ test.each([
   expect(labels.includes('new leader after')).toBe(isShown);
 });
 
+test.each([
+  ['1s', 'successful requests'],
+  ['5s', 'successful or open requests'],
+])('beside failures and a delay for %s, the verdict counts the slow %s', { tags: 'long' }, (length, noun) => {
+  const faults = `[{ at: 500ms, action: crash, target: m2, for: 1s },
+    { at: 2500ms, action: egress-delay, target: m1, delay: 200ms, for: ${length} }]`;
+  const set = { faults, 'stop.after': '5s', 'workload.rate': '60/s', 'client.request-timeout': '2s' };
+  const { answer, reason, cause } = explainRun(parseScenario(PUTS, { set }), { cache: false }).verdict;
+  expect(`${answer} ${reason}`).toMatch(new RegExp(`\\d ${noun} took over`));
+  expect(cause).toContain(`no ${noun.slice(0, -1)} takes over`);
+});
+
 test('a damage without a time of its own has none after it was copied from a worker', () => {
   const damage = wholeRunDamage(recorded(PUTS, {}).summary, 'not-ready');
   expect(isDated(structuredClone(damage))).toBe(false);

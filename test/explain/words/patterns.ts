@@ -34,7 +34,7 @@ function damageParagraphs(): readonly string[] {
     const amounts = isCount(kind) ? COUNTS : [0, 1.4 * S];
     return paragraph(
       kind,
-      amounts.map((amount) => amountClause({ kind, window: WHOLE_RUN, limitUs: S }, amount, 'request')),
+      amounts.map((amount) => amountClause({ kind, window: WHOLE_RUN, limitUs: S }, amount, { noun: 'request' })),
     );
   });
 }
@@ -44,7 +44,9 @@ function waitClauses(): readonly string[] {
   const names = RUN_METRICS.flatMap(namesOf).map((name) => name.replace('*', 'agents'));
   const waits = waitsOf({ ...NO_SUMMARY, metrics: Object.fromEntries(names.map((name) => [name, 1])) });
   const measures = [...waits.map((metric) => ({ metric })), { metric: 'benchmark_total', isLowerBound: true }];
-  return measures.map((measure) => amountClause({ kind: 'wait', window: WHOLE_RUN, ...measure }, 1.4 * S, 'request'));
+  return measures.map((measure) =>
+    amountClause({ kind: 'wait', window: WHOLE_RUN, ...measure }, 1.4 * S, { noun: 'request' }),
+  );
 }
 
 function comparisonParagraphs(): readonly string[] {

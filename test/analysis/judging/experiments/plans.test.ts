@@ -44,13 +44,13 @@ test('restarts are not blamed for the slow requests of a lossy network', { tags:
   const { steps, cause } = stepByStep(plan('lossy-restarts'));
   expect(steps.flatMap(({ adds }) => adds).filter(({ measure }) => measure.kind === 'slow')).toEqual([]);
   expect(cause).toMatch(
-    /Not traced to a step: .*the slow responses\. Without any step, \d+ successful or open requests take/,
+    /Not traced to a step: .*the slow responses\. Without any step, \d+ successful (or open )?requests take/,
   );
 });
 
 test('a step that harms only together with an earlier one is named with it', { tags: 'slow' }, () => {
   expect(stepByStep(plan('slow-then-crash')).cause).toMatch(
-    /^- With m3's crash \(25 to 40 s\) during m2's slow disk, [\d,]+ successful or open requests take over 100 ms and the mean latency/m,
+    /^- With m3's crash \(25 to 40 s\) during m2's slow disk, [\d,]+ successful (or open )?requests take over 100 ms and the mean latency/m,
   );
 });
 
