@@ -32,6 +32,7 @@ import {
   hidesDifference,
   isNotable,
   MORE_RUNS_HINT,
+  type ResultSentences,
   UNTESTED_NOTE,
 } from './comparison-words.ts';
 import { crossoverClause } from './crossover.ts';
@@ -46,15 +47,6 @@ import {
   weakestRow,
   winnerOf,
 } from './sweep-comparison.ts';
-
-/** What a headline can say about one metric. */
-export interface ResultSentences {
-  readonly answer: string;
-  /** A clause on a difference in the other direction, without which the answer would mislead, and on where the winner changes. */
-  readonly contrary?: string;
-  /** Said if there is room. */
-  readonly detail?: string;
-}
 
 export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): ResultSentences {
   const metric = gridTitle(comparison.grid);

@@ -41,6 +41,15 @@ export function unansweredNote(where: string): string {
   return capital(`${where && `${where}, `}the values leave out requests that were still open when the runs ended.`);
 }
 
+/** What a headline can say about one metric. */
+export interface ResultSentences {
+  readonly answer: string;
+  /** A clause on a difference in the other direction, without which the answer would mislead, and on where the winner changes. */
+  readonly contrary?: string;
+  /** Said if there is room. */
+  readonly detail?: string;
+}
+
 /** An outcome in a few words: `faster`, `no significant difference`. */
 export function resultText(outcome: Outcome, isSpeed = false): string {
   if (outcome.kind === 'identical') return 'identical';

@@ -11,8 +11,7 @@ import { omitsUnanswered } from '../../analysis/judging/cut-short.ts';
 import { meansText, meanText, rangeText } from '../../report/numbers.ts';
 import { countText } from '../../words/number.ts';
 import { describeCell } from './axis-words.ts';
-import type { ResultSentences } from './comparison-answer.ts';
-import { hidesDifference, isNotable } from './comparison-words.ts';
+import { hidesDifference, isNotable, type ResultSentences } from './comparison-words.ts';
 import { type Grid, gridCells, gridTitle, unitText } from './grid.ts';
 import { numberOf } from './scatter.ts';
 import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.ts';
@@ -73,8 +72,7 @@ export function trendText(comparison: SweepComparison): string {
     return `${meanText(mean, unitText(grid, grid.metric))} ${describeCell([axis], { [axis.path]: value })}${caveat}`;
   };
   const [first, last, between] = quotedPoints(comparison) as readonly [Point, Point, Point?];
-  const leading = between === undefined ? [first] : [first, between];
-  return `${gridTitle(grid)}: ${leading.map(text).join(', ')}, and ${text(last)}.`;
+  return `${gridTitle(grid)}: ${text(first)}, ${between ? `${text(between)}, ` : ''}and ${text(last)}.`;
 }
 
 /** For a sweep in which no two cells differ in one axis alone: the only mean, or the range of all. */
