@@ -10,12 +10,14 @@ import {
   type MapType,
   type OptionDeclaration,
   type OptionDeclarations,
+  type OptionType,
   optionProblems,
   readValue,
   type WrittenOptions,
 } from '../engine/index.ts';
 import { type CheckContext, checkName } from './check-context.ts';
 import { printable } from './error.ts';
+import { placedHosts } from './fault-targets.ts';
 import { problemOf } from './issues.ts';
 import { type KeyPath, valueAt } from './path.ts';
 
@@ -142,7 +144,7 @@ export function checkChoice(
 /** Checks a member's name. With `roles`, the words `leader`, `follower`, `follower-2` and so on are accepted too. */
 function checkMember(
   context: CheckContext,
-  { roles, otherThanTarget }: { readonly roles?: true; readonly otherThanTarget?: true },
+  { roles, zones, otherThanTarget }: Extract<OptionType, { type: 'member' }>,
   name: string,
   path: KeyPath,
   target: string | undefined,
@@ -150,9 +152,11 @@ function checkMember(
   if (context.members === undefined) return;
   const members = context.members.map((member) => member.name);
   const followers = members.slice(1).map((_, i) => (i === 0 ? 'follower' : `follower-${i + 1}`));
-  const known = roles ? ['leader', ...followers, ...members] : members;
+  const zoneNames = zones ? placedHosts(context.file).flatMap(({ zone }) => zone ?? []) : [];
+  const known = [...(roles ? ['leader', ...followers] : []), ...members, ...zoneNames];
+  const what = zoneNames.length > 0 ? 'member or zone' : 'member';
   const accepted = roles && name === 'follower-1' ? 'follower' : name;
-  if (checkName(context, { path, name: accepted, what: 'member', known }) && otherThanTarget && name === target) {
+  if (checkName(context, { path, name: accepted, what, known }) && otherThanTarget && name === target) {
     const message = `expected a member other than the target, found "${name}" twice`;
     context.add({ path, message, hint: `name another member, or leave ${String(path.at(-1))} out` });
   }

@@ -20,7 +20,15 @@ export interface Choices {
   readonly faults: readonly (Choice &
     Pick<
       Fault,
-      'isMomentary' | 'endedBy' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example' | 'isZoneWide' | 'cutOffMembers'
+      | 'isMomentary'
+      | 'endedBy'
+      | 'isOperation'
+      | 'whyNotLeader'
+      | 'effect'
+      | 'example'
+      | 'isZoneWide'
+      | 'cutOffMembers'
+      | 'linkOf'
     >)[];
   readonly workloads: readonly (Choice &
     Pick<

@@ -5,12 +5,14 @@
  * Example: if m4 and m5 are in the zone b, `target: b` means `target: m4, zone: true`.
  */
 
+import { optionProblems, optionValues } from '../engine/index.ts';
+import { LINK_OPTIONS, linksOf } from '../model/faults/bad-link.ts';
 import type { FaultConfig } from '../model/faults/index.ts';
 import { partition } from '../model/faults/partition.ts';
 import { listed } from '../words/list.ts';
 import { type CheckContext, checkName } from './check-context.ts';
 import type { KeyPath } from './path.ts';
-import { zoneOfHost } from './resolve-network.ts';
+import { clientHostNames, zoneOfHost } from './resolve-network.ts';
 import type { FaultFile, ValidSections } from './schema.ts';
 
 const ROLES: readonly string[] = ['leader', 'follower'];
@@ -18,6 +20,20 @@ const ROLES: readonly string[] = ['leader', 'follower'];
 /** The zone of each member, by the member's name. */
 function memberZones({ cluster, network = {} }: ValidSections): ReadonlyMap<string, string | undefined> {
   return new Map(cluster?.members?.map((member, i) => [member.name, zoneOfHost(network, member, i)]));
+}
+
+/** The hosts of the members and the clients, with their zones. */
+export function placedHosts(
+  file: ValidSections,
+): readonly { readonly name: string; readonly zone: string | undefined }[] {
+  const { topology = 'external', apiservers = 1 } = file.cluster ?? {};
+  return [
+    ...[...memberZones(file)].map(([name, zone]) => ({ name, zone })),
+    ...clientHostNames({ topology, apiservers }).map((name, i) => ({
+      name,
+      zone: zoneOfHost(file.network ?? {}, { name }, i),
+    })),
+  ];
 }
 
 /** The targets as the model takes them, with the options that a zone implies. A member or a role wins over a zone of the same name. */
@@ -66,7 +82,8 @@ export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyP
   // Each name exists, and occurs once.
   const zoneOf = memberZones(file);
   const members = [...ROLES, ...zoneOf.keys()];
-  const zones = declared?.isZoneWide ? [...zoneOf.values()].filter((zone) => zone !== undefined) : [];
+  const takesZone = declared?.isZoneWide && (declared.linkOf === undefined || 'peer' in fault.options);
+  const zones = takesZone ? [...zoneOf.values()].filter((zone) => zone !== undefined) : [];
   const names = [fault.target].flat();
   for (const [i, name] of names.entries()) {
     const at = isList ? [...path, i] : path;
@@ -104,8 +121,36 @@ export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyP
   }
 }
 
+/** Checks the options with which `egress-delay` and `packet-loss` choose links. @param path of the fault */
+export function checkLink({ file, add }: CheckContext, fault: FaultFile, path: KeyPath): void {
+  const { target, options } = targetsOf(fault, file);
+  const { peer, direction, zone } = options;
+  if (peer === undefined) {
+    for (const key of ['direction', 'zone'].filter((each) => each in fault.options)) {
+      const hint = `name the other end of the link with peer, or remove ${key}: the fault then applies to all that the target sends`;
+      add({
+        path: [...path, key],
+        atKey: true,
+        message: `expected ${key} only together with peer, found no peer`,
+        hint,
+      });
+    }
+    return;
+  }
+
+  // Which member a role stands for is not known before the run. An unknown peer has been reported already.
+  const hosts = placedHosts(file);
+  const written = { peer, direction, zone };
+  const isKnown = hosts.some(({ name, zone }) => peer === name || peer === zone);
+  if (ROLES.includes(target) || !isKnown || optionProblems(LINK_OPTIONS, written).length > 0) return;
+  if (linksOf(hosts, target, optionValues(LINK_OPTIONS, written))?.length === 0) {
+    const message = `expected a machine other than the target's, found only that of ${target}`;
+    add({ path: [...path, 'peer'], message, hint: 'name another member or zone, or leave peer out' });
+  }
+}
+
 /** The hint for a zone as the target of a fault that takes only members. */
 function zoneHint(zone: string, zoneOf: ReadonlyMap<string, string | undefined>): string {
   const members = [...zoneOf.keys()].filter((member) => zoneOf.get(member) === zone);
-  return `${zone} is a zone, which only power-off and partition take; use action: power-off to lose the whole zone, or write this fault for ${members.length > 1 ? 'each of ' : ''}${listed(members)}`;
+  return `${zone} is a zone, which only power-off and partition take, and egress-delay or packet-loss with a peer; use action: power-off to lose the whole zone, or write this fault for ${members.length > 1 ? 'each of ' : ''}${listed(members)}`;
 }

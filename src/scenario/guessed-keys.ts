@@ -195,7 +195,7 @@ function distribution({ path, known }: UnknownKey, value: unknown): Translation 
 function faultPeer({ path, data, known }: UnknownKey): Translation | undefined {
   if (!known.includes('action') || valueAt(data, path.with(-1, 'target')) === undefined) return undefined;
   return {
-    hint: 'remove it: this fault cannot be limited to one peer. To give one link loss or delay for the whole run, use network.links. To cut one link, use the fault cut-link',
+    hint: 'remove it: only egress-delay, packet-loss and cut-link can be limited to one peer',
     examples: [],
   };
 }

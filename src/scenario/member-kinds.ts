@@ -11,7 +11,7 @@
 import { pickFirst } from '../model/client/balancers/pick-first.ts';
 import type { FaultConfig } from '../model/faults/config.ts';
 import type { HostConfig } from '../model/network/types.ts';
-import { builtInWorkload } from './built-ins.ts';
+import { builtInFault, builtInWorkload } from './built-ins.ts';
 import type { ResolvedScenario } from './config.ts';
 import { apiserverHosts, zoneAround } from './placement.ts';
 import { votersOf } from './voters.ts';
@@ -30,7 +30,7 @@ export function kindsInRun(scenario: ResolvedScenario): MemberKinds {
   const builtIn = builtInWorkload(workload);
   const hasOneSender = builtIn?.usesOneClientHost?.(builtIn.values);
   const mentions = {
-    faults: faults.map((fault) => [targetsOf(fault, scenario), fault.options]),
+    faults: faults.map((fault) => [targetsOf(fault, scenario), fault.options, peersOf(fault, scenario)]),
     options: [client.endpoints, client.balancer.options, workload.options],
     pinned: pinnedEndpoint(scenario),
     sender: hasOneSender && apiserverHosts(scenario)[0],
@@ -42,6 +42,12 @@ export function kindsInRun(scenario: ResolvedScenario): MemberKinds {
 function targetsOf({ target, otherTargets = [], options }: FaultConfig, scenario: ResolvedScenario): readonly string[] {
   const named = [target, ...otherTargets].filter((each) => scenario.cluster.members.some(({ name }) => name === each));
   return options['zone'] === true ? named.flatMap((name) => zoneAround(scenario, name).members) : named;
+}
+
+/** The hosts at the other end of a fault's links. */
+function peersOf(fault: FaultConfig, { network }: ResolvedScenario): readonly string[] {
+  const builtIn = builtInFault(fault);
+  return builtIn?.linkOf?.(network.hosts, builtIn.values)?.peers ?? [];
 }
 
 /** The member that gets all calls because it is listed first. */

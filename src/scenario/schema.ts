@@ -47,7 +47,7 @@ const FAULT = {
     type: 'any-of',
     of: [TARGET, { type: 'list', of: TARGET, minLength: 1, maxLength: 100 }],
   })(
-    'leader, follower (at the time of injection), or a member; for partition also a list of them; for partition and power-off also a zone',
+    'leader, follower (at the time of injection), or a member; for partition also a list; for partition, power-off and a slow or lossy link also a zone',
   ),
   for: positiveDuration('how long it lasts', { optional: 'until the end' }),
 } as const;

@@ -274,10 +274,10 @@ test.each(['watchers', 'watches'])(
 );
 
 test.each([
-  [{ target: 'm1', peer: 'm2' }, 'network.links'],
+  [{ target: 'm1', peer: 'm2' }, 'only egress-delay, packet-loss and cut-link'],
   [{ peer: 'm2' }, 'did you mean target?'],
-])('the error for packet loss with %j hints at %s', (hosts, hint) => {
-  const faults = [{ at: '1s', action: 'packet-loss', ratio: '5%', ...hosts }];
+])('the error for message loss with %j hints at %s', (hosts, hint) => {
+  const faults = [{ at: '1s', action: 'message-loss', ratio: '5%', ...hosts }];
   const errors = errorsOf({ name: 'a', workload: { kind: 'sequential', count: 1 }, faults });
   expect(errors.filter(isUnknownKey)).toMatchObject([{ hint: expect.stringContaining(hint) }]);
 });

@@ -19,7 +19,7 @@ const KEYS: Readonly<Partial<Record<OptionDeclaration['type'], readonly string[]
   weights: ['words'],
   name: [],
   text: [],
-  member: ['roles', 'otherThanTarget'],
+  member: ['roles', 'zones', 'otherThanTarget'],
   file: ['holds'],
   balancer: [],
   list: ['of'],

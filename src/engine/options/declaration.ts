@@ -55,6 +55,8 @@ export type OptionType =
       readonly type: 'member';
       /** `leader`, `follower`, `follower-2`, ... are allowed as well. */
       readonly roles?: true;
+      /** The name of a zone is allowed as well. */
+      readonly zones?: true;
       /** It must not be the member that the fault is injected into. */
       readonly otherThanTarget?: true;
     }

@@ -81,7 +81,7 @@ function typeText(option: OptionType): string {
     case 'weights':
       return `${option.words.join(', ')}, or a map of their weights`;
     case 'member':
-      return option.roles ? 'leader, follower, follower-2, ... or the name of a member' : 'name of a member';
+      return `${option.roles ? 'leader, follower, follower-2, ... or the ' : ''}name of a member${option.zones ? ' or zone' : ''}`;
     case 'list':
       return `list of ${typeText(option.of)}`;
     case 'map':

@@ -7,6 +7,7 @@
  */
 
 import type { FaultConfig } from '../../model/faults/index.ts';
+import { zonesOf } from '../../scenario/placement.ts';
 import { listed } from '../../words/list.ts';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.ts';
 import { type DescribedScenario, memberNames, roundTimeUs, writtenTime } from './described.ts';
@@ -112,6 +113,7 @@ function contextOf(described: DescribedScenario, { id, options, others, target }
     bindOption: (option) => ({
       id: `${id}.${option}`,
       members: memberNames(described),
+      zones: zonesOf(described.settings),
       edit: (value) => [{ path: `${id}.${option}`, value }],
     }),
   };
@@ -167,9 +169,13 @@ function explanationOf({ explanation, summary }: Fault): string {
 export function newFaults(described: DescribedScenario): readonly MenuChoice[] {
   const { settings, choices, lengthUs } = described;
   const i = settings.faults.length;
-  return byHeading(choices.faults, FAULT_GROUPS).map((fault) => {
-    const target = fault.whyNotLeader === undefined ? 'leader' : 'follower';
-    const options = fault.example ?? {};
+  const [first, peer] = memberNames(described);
+  // A fault that can be limited to one link is offered in both forms.
+  const forms = byHeading(choices.faults, FAULT_GROUPS).flatMap((fault) => [
+    { fault, target: fault.whyNotLeader === undefined ? 'leader' : 'follower', options: fault.example ?? {} },
+    ...(fault.linkOf && peer !== undefined ? [{ fault, target: first!, options: { ...fault.example, peer } }] : []),
+  ]);
+  return forms.map(({ fault, target, options }) => {
     const words = { id: '', options, others: [], target: targetControl(described, { action: fault.name, target }, i) };
     const value = {
       at: writtenTime(roundTimeUs(lengthUs * 0.4)),

@@ -15,6 +15,7 @@ import { countControl, durationControl, numberText } from './number-control.ts';
 export interface OptionBinding {
   readonly id: string;
   readonly members: readonly string[];
+  readonly zones?: readonly string[];
   readonly edit: (value: unknown) => readonly Edit[];
   /** Whether it follows the number 1 in the sentence, and so needs the singular. */
   readonly isOne?: boolean;
@@ -80,12 +81,14 @@ export function optionControl(option: OptionDeclaration, written: unknown, bindi
     }
     case 'member': {
       const roles = option.roles ? ['leader', 'follower'] : [];
-      const options = [...roles, ...binding.members].map((name) => ({
-        text: memberText(name),
+      const zones = (option.zones ? (binding.zones ?? []) : []).filter((zone) => !binding.members.includes(zone));
+      const textOf = (name: string): string => (zones.includes(name) ? `zone ${name}` : memberText(name));
+      const options = [...roles, ...binding.members, ...zones].map((name) => ({
+        text: textOf(name),
         isChosen: name === written,
         edits: edit(name),
       }));
-      return { id, label, text: memberText(String(written)), input: { kind: 'choice', options } };
+      return { id, label, text: textOf(String(written)), input: { kind: 'choice', options } };
     }
     default:
       return typeof parsed === 'number' ? numberText(parsed) : String(written);

@@ -1,11 +1,11 @@
 import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.ts';
 import { partition } from '../../model/faults/partition.ts';
-import { zoneText } from '../../run/measuring/timeline.ts';
+import { linkText, zoneText } from '../../run/measuring/timeline.ts';
 import { listed } from '../../words/list.ts';
 
 /** The fields of an injected fault that are needed to describe it. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> &
-  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable' | 'hidesBuiltIn' | 'isZoneWide' | 'zone'>> & {
+  Partial<Pick<Injection, 'effect' | 'peer' | 'link' | 'unreachable' | 'hidesBuiltIn' | 'isZoneWide' | 'zone'>> & {
     readonly form?: string | undefined;
   };
 
@@ -17,19 +17,22 @@ const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
 };
 
 /** A fault's text templates, with their placeholders filled in. A plug-in's fault gets generic ones with its name. */
-export function wordsOfFault({
-  fault,
-  member,
-  effect = 'unknown',
-  form = '',
-  peer,
-  unreachable,
-  hidesBuiltIn,
-  isZoneWide,
-  zone,
-}: NamedFault): Required<FaultWords> {
+export function wordsOfFault(named: NamedFault): Required<FaultWords> {
+  const {
+    fault,
+    member,
+    effect = 'unknown',
+    form = '',
+    peer,
+    link,
+    unreachable,
+    hidesBuiltIn,
+    isZoneWide,
+    zone,
+  } = named;
   const builtIn = hidesBuiltIn ? undefined : faults.find(({ name }) => name === fault);
-  const words: FaultWords = builtIn?.wordsByForm?.[form] ??
+  const words: FaultWords = (link && builtIn?.linkWords) ??
+    builtIn?.wordsByForm?.[form] ??
     builtIn?.words ?? {
       noun: `"${fault}" on {target}`,
       present: `"${fault}" is injected into {target}`,
@@ -41,8 +44,13 @@ export function wordsOfFault({
     };
   const otherSide = unreachable && effect !== 'no-clients' ? listed(unreachable) : undefined;
   const others = peer ?? otherSide ?? OTHERS[effect] ?? 'others';
-  const values: Readonly<Record<string, string>> = { target: member, others, zone: zoneText({ zone, member }) };
-  const filled = (text: string): string => text.replace(/\{(target|others|zone)\}/g, (_, key) => values[key]!);
+  const values: Readonly<Record<string, string>> = {
+    target: member,
+    others,
+    zone: zoneText({ zone, member }),
+    link: linkText(named),
+  };
+  const filled = (text: string): string => text.replace(/\{(target|others|zone|link)\}/g, (_, key) => values[key]!);
   const templates = { lasted: words.past, ...words, ...(isZoneWide && builtIn?.zoneWords) };
   const entries = Object.entries(templates).map(([key, text]) => [key, filled(text)]);
   return Object.fromEntries(entries);

@@ -1,5 +1,14 @@
 import type { FaultEffect } from './effect.ts';
 
+/** The links that a fault delays or makes lossy, seen from its target. */
+export interface FaultLink {
+  /** The hosts at the other end. */
+  readonly peers: readonly string[];
+  /** Set if they are a whole zone. */
+  readonly peerZone?: string;
+  readonly direction: 'both' | 'in' | 'out';
+}
+
 /** One injection of a fault. */
 export interface Injection {
   /** The fault's name. */
@@ -18,10 +27,16 @@ export interface Injection {
   readonly zone?: string;
   /** Set if the fault is a plug-in that has the name of a built-in fault. */
   readonly hidesBuiltIn?: true;
-  /** The member at the other end of a link. */
+  /** The member at the other end of a link that is cut. */
   readonly peer?: string;
+  readonly link?: FaultLink;
   /** If the fault splits the cluster: the hosts with which the member loses contact. */
   readonly unreachable?: readonly string[];
+}
+
+/** The hosts that an injection concerns: its target, and those at the other end of a bad link. */
+export function hostsOf({ member, link }: Pick<Injection, 'member' | 'link'>): readonly string[] {
+  return [...new Set([member, ...(link?.peers ?? [])])];
 }
 
 export type FaultEvent = { readonly atUs: number } & (

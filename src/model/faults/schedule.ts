@@ -109,13 +109,15 @@ class Injector {
   };
 
   private injectInto({ member, side, ...partitionDetails }: FaultHit, planned: PlannedFault): void {
-    const { simulator, members } = this.env;
+    const { simulator, network, members } = this.env;
     const { index, config, fault, options } = planned;
     const zone = this.env.zoneOf?.(member.name);
-    const isNamedAfterZone = 'zoneWords' in fault && fault.isZoneWide?.(options);
+    const link = fault.linkOf?.(network.hostList, options);
+    const isNamedAfterZone = ('zoneWords' in fault || link !== undefined) && fault.isZoneWide?.(options);
     const injection: Injection = {
       ...injectionOf(fault, { index, members, target: member, options }),
       ...partitionDetails,
+      ...(link && { link }),
       ...(isNamedAfterZone && { isZoneWide: true, ...(zone !== undefined && { zone }) }),
       ...(config.hidesBuiltIn && { hidesBuiltIn: true }),
     };

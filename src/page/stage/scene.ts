@@ -5,7 +5,7 @@
  * halfway.
  */
 import { wordsOfFault } from '../../explain/words/fault-words.ts';
-import type { FaultEffect } from '../../model/faults/index.ts';
+import { type FaultEffect, hostsOf } from '../../model/faults/index.ts';
 import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
 import { lastIndexUntil, Spans, valueAt } from '../../run/recording/lookup.ts';
 import { type MemberStates, type Recording, ROLES, type Role } from '../../run/recording/recording.ts';
@@ -80,8 +80,11 @@ export class Scenes {
   /** Under a delay fault, takes a message's actual travel time as the usual one, so that it moves evenly and is not held up. */
   private slowed(way: Way): Way {
     const { from, sentUs, arrivedUs } = way;
-    const isSlow = ({ effect, member, fromUs, toUs }: Condition): boolean =>
-      effect === 'delayed' && from.kind === 'member' && member === from.number && fromUs <= sentUs && sentUs < toUs;
+    const isSlow = ({ effect, senders, fromUs, toUs }: Condition): boolean =>
+      effect === 'delayed' &&
+      senders[from.kind === 'member' ? 'members' : 'clients'].includes(from.number) &&
+      fromUs <= sentUs &&
+      sentUs < toUs;
     return arrivedUs > sentUs && this.conditions.some(isSlow) ? { ...way, usualUs: arrivedUs - sentUs } : way;
   }
 
@@ -159,6 +162,8 @@ export interface Condition {
   readonly peer: number;
   /** If the fault splits the cluster: the indexes of the members and clients on the other side. */
   readonly otherSide?: { readonly members: readonly number[]; readonly clients: readonly number[] };
+  /** The members and clients whose messages the fault may delay. */
+  readonly senders: NonNullable<Condition['otherSide']>;
   /** The label for the affected member, such as `writes slowly`. */
   readonly text: string;
   readonly fromUs: number;
@@ -188,7 +193,8 @@ function conditionsOf({ moments, members, endUs }: Recording): readonly Conditio
       effect,
       peer: members.indexOf(peer),
       ...(unreachable && { otherSide: hostIndexes(unreachable, members) }),
-      text: wordsOfFault({ fault, form, member }).mark,
+      senders: hostIndexes(hostsOf(span), members),
+      text: wordsOfFault({ fault, form, member, ...(span.link && { link: span.link }) }).mark,
       fromUs,
       toUs: Math.min(next?.fromUs ?? span.toUs, endUs + 1),
     };

@@ -8,9 +8,7 @@
 
 import { invariant } from '../../engine/index.ts';
 import type { Member } from '../../model/etcd/index.ts';
-import { egressDelay } from '../../model/faults/egress-delay.ts';
 import { moveLeader } from '../../model/faults/move-leader.ts';
-import { packetLoss } from '../../model/faults/packet-loss.ts';
 import { slowDisk } from '../../model/faults/slow-disk.ts';
 import type { Features, LeaderCondition } from '../../model/forecast/features.ts';
 import { Observations } from '../../model/observations.ts';
@@ -161,10 +159,12 @@ function inject(
 ): () => void {
   const { simulator, members } = cluster;
   const undos: (() => void)[] = [];
-  if (delayMs > 0) undos.push(egressDelay.inject(cluster, target, { delayUs: delayMs * 1000, jitterUs: 0 })!);
+  if (delayMs > 0)
+    undos.push(cluster.network.disturbEgress(target.address.host, { delayUs: delayMs * 1000, jitterUs: 0 }));
   if (clients > 0) undos.push(overload.start(target.name, { clients, connections, inFlight, count: readsPerClient }));
   if (regime === 'slow-disk') undos.push(slowDisk.inject(cluster, target, { factor: 1, extraUs: SLOW_DISK_US })!);
-  if (regime === 'lossy-link') undos.push(packetLoss.inject(cluster, target, { ratio: LOSS_RATIO })!);
+  if (regime === 'lossy-link')
+    undos.push(cluster.network.disturbEgress(target.address.host, { lossRatio: LOSS_RATIO }));
   if (regime === 'moving-leader') {
     let moving = true;
     const move = (): void => {

@@ -69,10 +69,20 @@ export function zoneText({ zone, member }: { readonly zone?: string | undefined;
   return zone === undefined ? `${member}'s zone` : `zone ${zone}`;
 }
 
-/** What is done, and to which member or zone: `crash m1`, `remove m3`, `power-off zone a`. */
+/** The two ends of a bad link: `between m1 and m2`, `from zone a to zone b`; empty for any other fault. */
+export function linkText(injection: Pick<Injection, 'member' | 'link' | 'isZoneWide' | 'zone'>): string {
+  const { member, link, isZoneWide } = injection;
+  if (link === undefined) return '';
+  const near = isZoneWide ? zoneText(injection) : member;
+  const far = link.peerZone === undefined ? link.peers[0] : `zone ${link.peerZone}`;
+  if (link.direction === 'both') return near === far ? `within ${near}` : `between ${near} and ${far}`;
+  return link.direction === 'out' ? `from ${near} to ${far}` : `from ${far} to ${near}`;
+}
+
+/** What is done, and to which member, zone or link: `crash m1`, `remove m3`, `power-off zone a`. */
 export function injectionLabel(injection: Injection): string {
   const { fault, form, member, isZoneWide } = injection;
-  return `${form ?? fault} ${isZoneWide ? zoneText(injection) : member}`;
+  return `${form ?? fault} ${linkText(injection) || (isZoneWide ? zoneText(injection) : member)}`;
 }
 
 /** `crash m1`, `cut-link m1 from m2`. A zone has one injection for each of its members: `power-off zone a (m1)`. */

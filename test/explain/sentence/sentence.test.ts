@@ -85,6 +85,14 @@ describe("a scenario's sentence", () => {
     );
   });
 
+  test('names both ends of a bad link', () => {
+    const faults = `[{ at: 1s, action: egress-delay, target: a, peer: b, delay: 80ms },
+      { at: 2s, action: packet-loss, target: m1, peer: m3, direction: in }]`;
+    const sentence = say(`${BASE}network: { zones: { rtt: 2ms, spread: [a, b, c] } }\nfaults: ${faults}\n`);
+    expect(sentence).toMatch(/m1.s zone gets a one-way delay of 80.ms to and from zone b/);
+    expect(sentence).toContain('m1 loses packets from m3 at a rate of 5%');
+  });
+
   test('lists faults in chronological order, and applies an edit to the right fault', () => {
     const text = `${BASE}faults: [{ at: 20s, action: crash, target: leader }, { at: 5s, action: pause, target: m2, for: 1s }]\n`;
     expect(say(text)).toContain('After 5 s m2 hangs for 1 s, and after 20 s the leader crashes.');

@@ -12,6 +12,8 @@ export const SCHEDULE_US = LAST_INJECTION_US + MAX_US + 1;
 const OTHERS = ['stop', 'change-members', 'overload'];
 export const reversibleFaults = faults.filter(({ name, isMomentary }) => !isMomentary && !OTHERS.includes(name));
 
+const LINKS = { peer: [undefined, undefined, 'm1', 'm2'], direction: ['both', 'in', 'out'] };
+
 /** Values to draw from, as a scenario gives them. A fault that is not listed has no options that matter here. */
 const OPTIONS: Readonly<Record<string, Readonly<Record<string, readonly unknown[]>>>> = {
   partition: { from: ['peers', 'clients', 'all'], direction: ['both', 'in', 'out'] },
@@ -22,8 +24,8 @@ const OPTIONS: Readonly<Record<string, Readonly<Record<string, readonly unknown[
   'slow-disk': { factor: [1, 5], extra: ['0ms', '20ms', '200ms'] },
   'clock-drift': { rate: [0.5, 0.9, 1.1, 1.5, 3] },
   'clock-jump': { by: ['1h', '8760h'] },
-  'egress-delay': { delay: ['5ms', '50ms', '300ms'], jitter: ['0ms', '5ms'] },
-  'packet-loss': { ratio: [0.01, 0.2] },
+  'egress-delay': { delay: ['5ms', '50ms', '300ms'], jitter: ['0ms', '5ms'], ...LINKS },
+  'packet-loss': { ratio: [0.01, 0.2], ...LINKS },
 };
 
 export function randomSchedule(draws: Stream): FaultConfig[] {
@@ -39,7 +41,7 @@ export function randomSchedule(draws: Stream): FaultConfig[] {
       everyUs: draws.below(4) === 0 ? 200_000 + draws.below(1_000_000) : 0,
       forUs: 1 + draws.below(MAX_US),
       target: draws.pickFrom(['m1', 'm2', 'm2', 'leader', 'follower']),
-      options: Object.fromEntries(options) as Record<string, unknown>,
+      options: Object.fromEntries(options.filter(([, value]) => value !== undefined)) as Record<string, unknown>,
     };
   });
 }
@@ -85,6 +87,10 @@ function hostsOf({ members, clientHosts }: TestCluster['cluster']): readonly str
   return [...new Set([...members.map(({ address }) => address.host), ...clientHosts])];
 }
 
+function largest(injections: readonly Injection[], option: string, otherwise: number): number {
+  return injections.length === 0 ? otherwise : Math.max(...injections.map(({ options }) => options[option] as number));
+}
+
 /** Everything that faults can change. */
 export function stateOf({ cluster }: TestCluster) {
   const { members, network } = cluster;
@@ -92,6 +98,7 @@ export function stateOf({ cluster }: TestCluster) {
   return {
     members: members.map(({ name, up, condition }) => ({ name, up, condition })),
     egress: hosts.map((host) => network.egress(host)),
+    links: hosts.map((from) => hosts.map((to) => network.link(from, to))),
     blocked: hosts.flatMap((from) => hosts.filter((to) => network.isBlocked(from, to)).map((to) => `${from}->${to}`)),
   };
 }
@@ -107,9 +114,15 @@ export function stateUnder(injections: ReadonlySet<Injection>, test: TestCluster
   const onMember = (member: Member, ...actions: string[]): Injection[] =>
     [...injections].filter(({ target, action }) => target === member && actions.includes(action));
   const worst = (member: Member, action: string, option: string, otherwise: number): number => {
-    const values = onMember(member, action).map(({ options }) => options[option] as number);
-    return values.length === 0 ? otherwise : Math.max(...values);
+    const withoutPeer = onMember(member, action).filter(({ options }) => options['peer'] === undefined);
+    return largest(withoutPeer, option, otherwise);
   };
+  const onLink = (from: string, to: string, action: string): Injection[] =>
+    [...injections].filter(({ target: { name }, options: { peer, direction }, ...injection }) => {
+      const isOutgoing = name === from && peer === to && direction !== 'in';
+      const isIncoming = name === to && peer === from && direction !== 'out';
+      return injection.action === action && (isOutgoing || isIncoming);
+    });
   const blocked = new Set<string>();
   for (const { action, target, options } of injections) {
     const { host } = target.address;
@@ -160,6 +173,17 @@ export function stateUnder(injections: ReadonlySet<Injection>, test: TestCluster
         lossRatio: worst(member, 'packet-loss', 'ratio', own.lossRatio),
       };
     }),
+    links: hosts.map((from, i) =>
+      hosts.map((to, j) => {
+        const own = quiet.links[i]![j]!;
+        return {
+          ...own,
+          delayUs: largest(onLink(from, to, 'egress-delay'), 'delayUs', own.delayUs),
+          jitterUs: largest(onLink(from, to, 'egress-delay'), 'jitterUs', own.jitterUs),
+          lossRatio: largest(onLink(from, to, 'packet-loss'), 'ratio', own.lossRatio),
+        };
+      }),
+    ),
     blocked: hosts.flatMap((from) => hosts.map((to) => `${from}->${to}`).filter((pair) => blocked.has(pair))),
   };
 }
