@@ -33,6 +33,21 @@ for (const network of ['namespaces', 'loopback']) {
 
   // A machine that stalls for seconds may hold no election within the trial.
   describe(`verify on real members with --network ${network}`, { tags, retry: RETRY, timeout: 240_000 }, () => {
+    it('delays the link between two members in both directions', { tags: 'slow' }, async () => {
+      const faults = [{ at: '0s', action: 'egress-delay', target: 'leader', peer: 'm1', delay: '150ms' }];
+      const { requests } = await verify({ ...LOAD, faults, stop: { after: '3s' } }, '--network', network).result();
+      const fastestPutMs = (member: string): number => {
+        const isPut = (each: Record<string, string>) => each['request'] === 'put' && each['error'] === '';
+        const puts = requests.filter(
+          (each: never) => isPut(each) && each['member'] === member && each['issued_ms'] > 500,
+        );
+        expect(puts).not.toEqual([]);
+        return Math.min(...puts.map(({ latency_ms }: never) => Number(latency_ms)));
+      };
+      expect(fastestPutMs('m1')).toBeGreaterThan(300);
+      expect(fastestPutMs('m3')).toBeLessThan(fastestPutMs('m1'));
+    });
+
     it('records a failover after the leader is powered off, and cleans up afterwards', async () => {
       const faults = [
         { at: '500ms', action: 'power-off', target: 'leader', for: '3s' },

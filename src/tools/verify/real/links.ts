@@ -40,10 +40,13 @@ export function topologyOf(scenario: ResolvedScenario): Topology {
   return { network, members, programHosts, callerHosts, zones, seed };
 }
 
+export type NetemChanges = Parameters<Network['disturbEgress']>[1];
+
 /** What a fault does to the network. */
 export type LinkChange =
   | ({ readonly kind: 'block' } & Cut)
-  | { readonly kind: 'egress'; readonly host: string; readonly changes: Parameters<Network['disturbEgress']>[1] };
+  | { readonly kind: 'link'; readonly from: string; readonly to: string; readonly changes: NetemChanges }
+  | { readonly kind: 'egress'; readonly host: string; readonly changes: NetemChanges };
 
 /** The hosts between which a packet travels, and its kind. */
 export interface Route {
@@ -114,6 +117,7 @@ export class Links {
   /** Applies a change. @returns a function that undoes it */
   change(change: LinkChange): () => void {
     if (change.kind === 'block') return this.network.block(change.from, change.to, change.traffic);
+    if (change.kind === 'link') return this.network.disturbLink(change.from, change.to, change.changes);
     return this.network.disturbEgress(change.host, change.changes);
   }
 }
