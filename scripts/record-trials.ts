@@ -1,13 +1,17 @@
-// node scripts/record-trials.ts predict LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
-// node scripts/record-trials.ts measure LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
+// node scripts/record-trials.ts predict LIST.yaml|FOLDER [--trials N] [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
+// node scripts/record-trials.ts measure LIST.yaml|FOLDER [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
 //
 // Records trials that are predicted before they are measured, in LIST.json beside the list of scenarios. `predict` stores the simulated
 // runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither overwrites stored results, so
 // after Ctrl-C the same command resumes. An inconclusive trial is only counted, and runs again next time.
+//
+// A FOLDER has one scenario per file, and its records go to predictions/FOLDER.json beside it. With --trials, each scenario gets that many
+// records, NAME-1, NAME-2 and so on. They share one prediction, and each trial has its own random requests.
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import { judgeValues, REPLICATIONS, ruleOf } from '../src/analysis/verify/agreement.ts';
@@ -33,13 +37,25 @@ import type { Trial } from '../src/tools/verify/real/trial.ts';
 import { type Prediction, parsed, rounded, type TrialRecord, type TrialScenario } from './trial-records.ts';
 
 const { values: options, positionals } = parseArgs({
-  options: { etcd: { type: 'string' }, driver: { type: 'string' }, proxy: { type: 'string' } },
+  options: {
+    etcd: { type: 'string' },
+    driver: { type: 'string' },
+    proxy: { type: 'string' },
+    trials: { type: 'string' },
+  },
   allowPositionals: true,
 });
-const [step = '', list, ...names] = positionals;
-if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
+const [step = '', list = '', ...names] = positionals;
+const isFolder = statSync(list, { throwIfNoEntry: false })?.isDirectory() === true;
+const trials = Number(options.trials ?? 1);
+if (
+  !['predict', 'measure'].includes(step) ||
+  !(isFolder || list.endsWith('.yaml')) ||
+  !Number.isInteger(trials) ||
+  trials < 1
+) {
   console.error(
-    'usage: node scripts/record-trials.ts predict|measure LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]',
+    'usage: node scripts/record-trials.ts predict|measure LIST.yaml|FOLDER [--trials N] [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]',
   );
   process.exit(2);
 }
@@ -59,9 +75,9 @@ const WITHOUT_OPTIONS = {
   invocation: undefined,
 };
 
-const file = list.replace(/yaml$/, 'json');
+const file = isFolder ? join(list, '..', 'predictions', `${basename(list)}.json`) : list.replace(/yaml$/, 'json');
 const records: TrialRecord[] = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
-const isWanted = ({ name }: { name: string }) => names.length === 0 || names.includes(name);
+const isWanted = (...own: readonly string[]) => names.length === 0 || own.some((name) => names.includes(name));
 const line = ({ name, scenario, ...rest }: TrialRecord) =>
   `${JSON.stringify({ name, scenario }).slice(0, -1)},${JSON.stringify(rest, rounded).slice(1)}`;
 const save = () => writeWhole(file, `[\n${records.map(line).join(',\n')}\n]\n`);
@@ -92,7 +108,10 @@ async function predict(written: TrialScenario): Promise<void> {
   const commit = execFileSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { encoding: 'utf8' }).trim();
   const columns = Object.fromEntries(metrics.map((metric) => [metric, runs.map((run) => run[metric] ?? null)]));
   const predicted = { at: new Date().toISOString(), commit, runs: columns, ...(steps.length > 0 && { steps }) };
-  records.push({ name: written.name, scenario: document, allowedStallMs: ASSUMED.stallMs, predicted });
+  for (let replication = 0; replication < trials; replication++) {
+    const own = trials === 1 ? { name: written.name } : { name: `${written.name}-${replication + 1}`, replication };
+    records.push({ ...own, scenario: document, allowedStallMs: ASSUMED.stallMs, predicted });
+  }
   console.log(`${written.name}: predicted`);
   await save();
 }
@@ -132,7 +151,7 @@ async function measure(record: TrialRecord): Promise<void> {
     driver: driver?.path,
     proxy,
     kubernetes: kubernetes?.programs,
-    replication: 0,
+    replication: record.replication ?? 0,
     keepsFiles: false,
   };
   const run = (of: ResolvedScenario) =>
@@ -175,15 +194,37 @@ async function measure(record: TrialRecord): Promise<void> {
   await save();
 }
 
+function writtenScenarios(): readonly TrialScenario[] {
+  const read = (path: string) => parse(readFileSync(path, 'utf8'), { merge: true });
+  if (!isFolder) return read(list);
+  const files = readdirSync(list).filter((name) => name.endsWith('.yaml'));
+  return files.sort().map((name) => read(join(list, name)));
+}
+
+/** How many metrics of these trials had each result: `agrees 5, disagrees 1`. */
+function countsText(scored: readonly TrialRecord[]): string {
+  const byOutcome = Map.groupBy(
+    scored.flatMap(({ score = [] }) => score),
+    ({ outcome }) => outcome,
+  );
+  return [...byOutcome]
+    .map(([outcome, { length }]) => `${outcome} ${length}`)
+    .sort()
+    .join(', ');
+}
+
 if (step === 'predict') {
-  const scenarios: TrialScenario[] = parse(readFileSync(list, 'utf8'), { merge: true });
-  for (const written of scenarios.filter(isWanted)) {
-    if (!records.some(({ name }) => name === written.name)) await predict(written);
+  for (const written of writtenScenarios().filter(({ name }) => isWanted(name))) {
+    if (!records.some(({ name, scenario }) => [name, scenario?.name].includes(written.name))) await predict(written);
   }
 } else {
   process.once('SIGINT', () => interruption.abort());
   try {
-    for (const record of records.filter(isWanted)) if (record.score === undefined) await measure(record);
+    const wanted = records.filter(({ name, scenario }) => isWanted(name, scenario?.name));
+    for (const record of wanted) if (record.score === undefined) await measure(record);
+    const scored = wanted.filter(({ score }) => score !== undefined);
+    for (const record of scored) console.log(`${record.name}: ${countsText([record])}`);
+    console.log(`${scored.length} of ${wanted.length} trials are scored: ${countsText(scored) || 'no metrics'}`);
   } catch (error) {
     if (!interruption.signal.aborted) throw error;
     process.exitCode = 130;

@@ -39,6 +39,8 @@ export interface Prediction {
 export interface TrialRecord {
   readonly name: string;
   readonly scenario: TrialScenario;
+  /** Which of the simulated runs' random requests the trial sends; default: 0. */
+  readonly replication?: number;
   readonly allowedStallMs: number;
   readonly predicted: Prediction;
   /** How many trials were inconclusive. */
