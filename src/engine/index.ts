@@ -39,6 +39,7 @@ export {
   wait,
 } from './process.ts';
 export { Program } from './program.ts';
+export type { Quota } from './quota.ts';
 export type { WakeUp } from './run-queue.ts';
 export { type Handler, NO_TIMER, Simulator, setPeriodicCheck, type Timer } from './simulator.ts';
 export { Stream, Streams } from './streams.ts';

@@ -185,10 +185,10 @@ export class Cluster {
     const clusterVersion = clusterVersionOf(founders.map(({ version }) => version));
 
     const shared = { simulator, network, addresses, disk, publish, messageLog, history: new SharedHistory() };
-    return cluster.members.map(
-      (config, i) =>
-        new Member({ ...shared, cpu: cpuOf(i), config, clusterVersion, initialVoters, initialState, overrides }),
-    );
+    return cluster.members.map((config, i) => {
+      const own = { cpu: cpuOf(i), quotaPeriodUs: config.quotaPeriodUs, config };
+      return new Member({ ...shared, ...own, clusterVersion, initialVoters, initialState, overrides });
+    });
   }
 
   /** Returns the function that becomes `newClientProgram`. */

@@ -20,7 +20,7 @@ import type { WorkloadConfig } from '../model/workload/config.ts';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.ts';
 import { USUAL_FREE_RATIO, usualObjects } from '../model/workload/kubernetes/usual-objects.ts';
 import { builtInWorkload } from './built-ins.ts';
-import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.ts';
+import { type ClusterFile, CPU_DEFAULTS, type MemberFile, RAFT, type RaftFile } from './cluster.ts';
 import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.ts';
 import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.ts';
 import { targetsOf } from './fault-targets.ts';
@@ -31,7 +31,6 @@ import type { ScenarioFile } from './schema.ts';
 /** A run without `stop.after` ends after ten minutes of virtual time at the latest. */
 const DEFAULT_STOP_US = 600_000_000;
 
-const CPU_DEFAULTS = optionValues(CPU, {});
 const RAFT_DEFAULTS = optionValues(RAFT, {});
 
 /** The round trips that a TLS handshake adds to a new connection, by TLS version. */

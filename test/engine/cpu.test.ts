@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Cpu, InvariantError, Program, Simulator } from '../../src/engine/index.ts';
+import { RunQueue } from '../../src/engine/run-queue.ts';
 
 /** Creates a CPU with one program on it. `note` records the time at which a task finishes. */
 function host(cores: number, speed = 1) {
@@ -10,6 +11,8 @@ function host(cores: number, speed = 1) {
   const program = new Program(cpu);
   return { simulator, cpu, program, done, note };
 }
+
+const hasIdleCore = (cpu: Cpu): boolean => cpu.hasCoreFor(new RunQueue(cpu.cores));
 
 describe('CPU cores', () => {
   test('tasks wait for a free core in FIFO order', () => {
@@ -28,7 +31,7 @@ describe('CPU cores', () => {
       ['d', 160],
       ['b', 300],
     ]);
-    expect([program.busyUs, cpu.idleCore]).toEqual([460, true]);
+    expect([program.busyUs, hasIdleCore(cpu)]).toEqual([460, true]);
   });
 
   test('a quota of less than one core throttles work until the next period', () => {
@@ -375,7 +378,7 @@ describe('a program', () => {
     simulator.schedule(10, () => program.kill(), undefined);
     simulator.schedule(20, () => program.run(1, note, 'after'), undefined);
     simulator.run();
-    expect([done, program.alive, cpu.idleCore]).toEqual([[['other', 3100]], false, true]);
+    expect([done, program.alive, hasIdleCore(cpu)]).toEqual([[['other', 3100]], false, true]);
   });
 
   test('cannot be resumed after being killed while paused', () => {

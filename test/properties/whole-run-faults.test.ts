@@ -1,6 +1,8 @@
 /*
- * A fault that lasts for the whole run must agree with the permanent setting that it imitates: a link fault with `network.links`.
- * Two forms *agree* if their confidence intervals over ten seeds overlap, after a warm-up.
+ * A fault that lasts for the whole run must agree with the permanent setting that it imitates: a link fault with `network.links`, and
+ * `cpu-limit` with `cluster.cpu.cores`. Two forms *agree* if their confidence intervals over ten seeds overlap, after a warm-up.
+ *
+ * From one core on, `cluster.cpu.cores` is a smaller machine and no quota, so test/engine/quota.test.ts covers such limits.
  */
 
 import * as fc from 'fast-check';
@@ -90,9 +92,36 @@ function linkForms({ ends: [target, peer], direction, delay, loss, egressDelay, 
   };
 }
 
+interface Throttling {
+  readonly target: string;
+  readonly cores: number;
+  readonly period: string;
+  readonly workload: Written;
+}
+
+function cpuForms({ target, cores, period, workload }: Throttling): Forms {
+  const clusterWith = (cpu: Written) => ({
+    leader: 'm1',
+    cpu: { 'quota-period': period },
+    members: ['m1', 'm2', 'm3'].map((name) => (name === target ? { name, cpu } : name)),
+  });
+  const healthy = { cluster: clusterWith({}), network: { members: { egress: { delay: '10ms' } } }, workload };
+  return {
+    healthy,
+    byFault: { ...healthy, faults: [{ at: '0s', action: 'cpu-limit', target, cores }] },
+    bySetting: { ...healthy, cluster: clusterWith({ cores }) },
+  };
+}
+
+const CLOSED_LOOP = { kind: 'closed-loop', operations: 'put', clients: 4 };
+
 test('a delayed and lossy link between two zones agrees with network.links', { tags: 'long' }, () => {
   const link = { direction: 'both', delay: '40ms', loss: '3%', egressDelay: '1ms', balancer: 'round-robin' };
   expect(expectAgreement(linkForms({ ...link, ends: ['a', 'b'] }))).toBe(true);
+});
+
+test('a CPU limit on the leader agrees with its cluster.cpu.cores', { tags: 'long' }, () => {
+  expect(expectAgreement(cpuForms({ target: 'm1', cores: 0.03, period: '100ms', workload: CLOSED_LOOP }))).toBe(true);
 });
 
 property('a link fault that lasts for the whole run agrees with network.links', {
@@ -108,4 +137,21 @@ property('a link fault that lasts for the whole run agrees with network.links', 
   cases: 8,
   sometimes: ['the link mattered'],
   holds: async (drawn, _, saw) => saw('the link mattered', expectAgreement(linkForms(drawn))),
+});
+
+property('a CPU limit that lasts for the whole run agrees with cluster.cpu.cores', {
+  isSlow: true,
+  of: fc.record({
+    target: oneOf('m1', 'm2'),
+    cores: oneOf(0.03, 0.05, 0.1, 0.5),
+    period: oneOf('100ms', '50ms'),
+    workload: oneOf<Written>(
+      CLOSED_LOOP,
+      { ...CLOSED_LOOP, operations: 'lget', clients: 12 },
+      { kind: 'open-loop', operations: { put: 1, lget: 1 }, rate: '100/s' },
+    ),
+  }),
+  cases: 6,
+  sometimes: ['the limit mattered'],
+  holds: async (drawn, _, saw) => saw('the limit mattered', expectAgreement(cpuForms(drawn))),
 });

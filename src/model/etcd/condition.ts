@@ -33,6 +33,8 @@ export interface MemberCondition extends MessageCondition {
   /** Every fsync takes this many times as long, plus `fsyncExtraUs`. */
   readonly fsyncFactor: number;
   readonly fsyncExtraUs: number;
+  /** The CPU quota of its cgroup, in cores; Infinity if it has none. */
+  readonly cpuLimitCores: number;
   /** The member accepts writes beyond its quota. This serves to load data that is meant to predate the run. */
   readonly ignoresQuota: boolean;
   /** The member neither campaigns nor steps down. This keeps the leader in place during a wait that precedes the run. */
@@ -59,6 +61,7 @@ export const UNDISTURBED: MemberCondition = {
   diskFails: false,
   fsyncFactor: 1,
   fsyncExtraUs: 0,
+  cpuLimitCores: Number.POSITIVE_INFINITY,
   ignoresQuota: false,
   holdsElections: false,
   clockRate: 1,
@@ -79,6 +82,7 @@ export const WORSE_FOR_MEMBERS: Worse<MemberCondition> = {
   diskFails: either,
   fsyncFactor: Math.max,
   fsyncExtraUs: Math.max,
+  cpuLimitCores: Math.min,
   ignoresQuota: either,
   holdsElections: either,
   clockRate: furtherFromTrue,

@@ -66,7 +66,7 @@ export class Disk {
     this.neighbours = config.neighbours && new DiskNeighbours(config.neighbours, simulator, owner);
     this.credits = config.operations && new DiskCredits(config.operations, simulator);
     this.byteCredits = config.throughput && new DiskCredits(config.throughput, simulator);
-    this.kernel = config.kernelUs > 0 && !cpu.hasQuotaLimit ? new Program(cpu) : undefined;
+    this.kernel = config.kernelUs > 0 && cpu.quota === undefined ? new Program(cpu) : undefined;
   }
 
   /** The remaining credits for operations; undefined unless the disk is a cloud volume that can burst. */

@@ -85,12 +85,13 @@ describe("a scenario's sentence", () => {
     );
   });
 
-  test('names both ends of a bad link', () => {
+  test('names both ends of a bad link, and a CPU limit', () => {
     const faults = `[{ at: 1s, action: egress-delay, target: a, peer: b, delay: 80ms },
-      { at: 2s, action: packet-loss, target: m1, peer: m3, direction: in }]`;
+      { at: 2s, action: packet-loss, target: m1, peer: m3, direction: in }, { at: 3s, action: cpu-limit, target: m2 }]`;
     const sentence = say(`${BASE}network: { zones: { rtt: 2ms, spread: [a, b, c] } }\nfaults: ${faults}\n`);
     expect(sentence).toMatch(/m1.s zone gets a one-way delay of 80.ms to and from zone b/);
     expect(sentence).toContain('m1 loses packets from m3 at a rate of 5%');
+    expect(sentence).toContain('m2 gets a CPU limit of 0.1 cores');
   });
 
   test('lists faults in chronological order, and applies an edit to the right fault', () => {

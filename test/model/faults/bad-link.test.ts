@@ -78,6 +78,7 @@ test.each([
   ['egress-delay, delay: 200ms, target: leader, peer: m2', 'the delay between m1 and m2'],
   ['egress-delay, delay: 200ms, target: m2, peer: a, direction: in', 'the delay from zone a to m2'],
   ['packet-loss, ratio: 30%, target: a, peer: b', 'the packet loss between zone a and zone b'],
+  ['cpu-limit, cores: 0.01, target: leader', "m1's CPU limit"],
 ])('the verdict on %s blames %s, and not a harmless link', { tags: 'long' }, async (fault, noun) => {
   const harmless = '{ at: 1s, action: egress-delay, delay: 1ms, target: m3, peer: m4, for: 3s }';
   const scenario = scenarioWith(`${harmless}, { at: 2s, action: ${fault}, for: 2s }`);

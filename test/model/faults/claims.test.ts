@@ -8,7 +8,8 @@ import { expect, test } from 'vitest';
 import { faults } from '../../../src/model/faults/index.ts';
 import { Observations } from '../../../src/model/observations.ts';
 import { runScenario } from '../../../src/run/index.ts';
-import { OPTIONS, resolved } from '../../run/scenarios.ts';
+import { parseScenario } from '../../../src/scenario/index.ts';
+import { OPTIONS, PUTS, resolved } from '../../run/scenarios.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests read the fields of many kinds of events
 type Event = Record<string, any>;
@@ -89,6 +90,26 @@ const CLAIMS: Record<string, Record<string, () => void>> = {
     },
   },
   'failing-disk': { 'ends the process, which restarts from its disk': () => expectDownAndBack('failing-disk') },
+  'cpu-limit': {
+    'holds the member to its quota, and only while it lasts'() {
+      const busy = { workload: '{ kind: closed-loop, operations: sget, clients: 6 }', 'cluster.cpu.speed': '0.02' };
+      const limit = 'action: cpu-limit, target: m2, cores: 0.5';
+      expect(run(`{ at: 0s, ${limit} }`, busy).value('cpu_m2')).toEqual(near(8 * 0.5, 0.1));
+      expect(run(`{ at: 2s, ${limit}, for: 4s }`, busy).value('saturated_time')).toEqual(near(4, 1));
+    },
+    'has no effect at the size of the machine, which a warning says'() {
+      const faults = '[{ at: 1s, action: cpu-limit, target: leader, cores: 2 }]';
+      expect(parseScenario(PUTS, 'test.yaml', { set: [{ path: 'faults', value: faults }] })).toMatchObject({
+        warnings: [{ path: 'faults[0].cores', message: expect.stringContaining('has no effect') }],
+      });
+    },
+    'outlasts the process'() {
+      const limit = '{ at: 0s, action: cpu-limit, target: m2, cores: 0.01 }';
+      const { value } = run(`${limit}, { at: 1s, action: crash, target: m2, for: 1s }`);
+      expect(value('cpu_m2')).toBeLessThan(8.1 * 0.01);
+      expect(value('cpu_m3')).toBeGreaterThan(8.1 * 0.01);
+    },
+  },
   pause: {
     'leaves the connections open, so that requests wait until the member resumes'() {
       const { value, times } = run('{ at: 2s, action: pause, target: m2, for: 600ms }');

@@ -1,7 +1,7 @@
 /*
  * Measures `saturated_time`. A member is *saturated* in an interval of at least 1 s if it has wanted over 85 % of its CPU: the time that
  * it has used, plus the time that other programs on its cores have used while it had work waiting. So busy neighbours count only as far
- * as they hold the member up.
+ * as they hold the member up. Under the fault `cpu-limit`, a member is also saturated if it has used over 85 % of that quota.
  *
  * The meter schedules no event. An interval ends with the first request after 1 s, or with the run.
  */
@@ -12,24 +12,29 @@ import type { MeasuredRun, Meter } from './meter.ts';
 const MIN_INTERVAL_US = 1_000_000;
 const SATURATED_RATIO = 0.85;
 
-/** The CPU time that a member has wanted so far, as the time for which it would have filled its CPU, µs. */
-const demandUsOf = ({ cpuBusyUs, cpuDeniedUs, cpuCapacity }: Member): number => (cpuBusyUs + cpuDeniedUs) / cpuCapacity;
+/** The CPU time that a member has wanted so far, as the times for which it would have filled its cores and its own quota, µs. */
+function demandOf({ cpuBusyUs, cpuDeniedUs, cpuCapacity, cpuQuotaExhaustedUs }: Member) {
+  return { coresUs: (cpuBusyUs + cpuDeniedUs) / cpuCapacity, quotaUs: cpuQuotaExhaustedUs };
+}
 
 /** Covers the warm-up too, as the verdict does. */
 export function saturation(run: MeasuredRun): Meter {
   let sampledUs = Number.POSITIVE_INFINITY;
-  let demandsUs: readonly number[] = [];
+  let demands: readonly ReturnType<typeof demandOf>[] = [];
   let anySaturatedUs = 0;
   const saturatedUs = new Map<string, number>();
 
   const beginInterval = (): void => {
     sampledUs = run.cluster.simulator.nowUs;
-    demandsUs = run.cluster.members.map(demandUsOf);
+    demands = run.cluster.members.map(demandOf);
   };
   const endIntervalIfDue = (nowUs: number): void => {
     const us = nowUs - sampledUs;
     if (us < MIN_INTERVAL_US) return;
-    const saturated = run.cluster.members.filter((each, i) => demandUsOf(each) - demandsUs[i]! > SATURATED_RATIO * us);
+    const saturated = run.cluster.members.filter((member, i) => {
+      const [before, now] = [demands[i]!, demandOf(member)];
+      return Math.max(now.coresUs - before.coresUs, now.quotaUs - before.quotaUs) > SATURATED_RATIO * us;
+    });
     for (const { name } of saturated) saturatedUs.set(name, (saturatedUs.get(name) ?? 0) + us);
     if (saturated.length > 0) anySaturatedUs += us;
     beginInterval();
