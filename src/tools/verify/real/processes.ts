@@ -8,6 +8,7 @@ import { accessSync, appendFileSync, constants, readdirSync, readFileSync, rmSyn
 import { type AddressInfo, createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { removeCgroups } from './cgroup.ts';
 import { TrialFailed } from './clock.ts';
 
 /** A program and its arguments. */
@@ -109,10 +110,11 @@ export class Processes {
     return Object.fromEntries(names.map((name) => [name, readFileSync(join(this.folder, name), 'utf8')]));
   }
 
-  /** Kills all processes, and deletes the folder. */
+  /** Kills all processes, and deletes the folder and the cgroups. */
   async stop(): Promise<void> {
     this.isStopped = true;
     await Promise.all([...this.running].map((child) => signalAndWait(child, 'SIGKILL')));
+    removeCgroups(this.folder);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
