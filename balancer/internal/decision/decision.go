@@ -36,8 +36,10 @@ const (
 type Kind int
 
 const (
-	// Read is any call that is neither a Write nor a Stream.
+	// Read is any call that is of no other kind.
 	Read Kind = iota
+	// List is a Range over many keys, as opposed to a get of one key. Pages and counts are lists too.
+	List
 	// Write is a call that changes keys or leases.
 	Write
 	// Stream is a watch stream or a lease's keep-alive stream. clientv3 resumes these when they end.
@@ -46,7 +48,7 @@ const (
 	Kinds
 )
 
-func (k Kind) String() string { return [Kinds]string{"read", "write", "stream"}[k] }
+func (k Kind) String() string { return [Kinds]string{"read", "list", "write", "stream"}[k] }
 
 // Rules describe a policy.
 type Rules struct {
@@ -61,9 +63,9 @@ type Rules struct {
 // Policies has the rules of each policy, by name.
 var Policies = map[string]Rules{
 	"round-robin":      {},
-	"pick-leader":      {ToLeader: [Kinds]bool{Read: true, Write: true, Stream: true}},
+	"pick-leader":      {ToLeader: [Kinds]bool{Read: true, List: true, Write: true, Stream: true}},
 	"writes-to-leader": {ToLeader: [Kinds]bool{Write: true}},
-	"follow-leader":    {ToLeader: [Kinds]bool{Read: true, Write: true}, Eager: true},
+	"follow-leader":    {ToLeader: [Kinds]bool{Read: true, List: true, Write: true}, Eager: true},
 	"nearest-healthy":  {Nearest: true, Eager: true},
 }
 

@@ -28,7 +28,7 @@ type step struct {
 	Took, RTT        []int
 	Streams, Surplus []int
 	// A route is a member's name, or the list of the members in the rotation.
-	Write, Read, Stream         any
+	Write, Read, List, Stream   any
 	Poll                        bool
 	Ends, EndsQuiet, EndsRanges []string
 }
@@ -176,6 +176,7 @@ func compare(state *State, step step, poll bool) (differences []string) {
 	}
 	checkRoute("write", Write, step.Write)
 	checkRoute("read", Read, step.Read)
+	checkRoute("list", List, step.List)
 	checkRoute("stream", Stream, step.Stream)
 
 	evicted := func(has func(Eviction) bool) (names []string) {

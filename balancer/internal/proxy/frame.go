@@ -34,6 +34,7 @@ const (
 	headerField    = 1
 	clusterIDField = 1
 	raftTermField  = 4
+	rangeEndField  = 2 // of a RangeRequest
 	// maxHeaderBytes is enough for the header's tag and length, and four tagged integers of up to 10 bytes.
 	maxHeaderBytes = 64
 )
@@ -65,4 +66,22 @@ func (f *frame) clusterAndTerm() (clusterID, term uint64) {
 		header = header[tagSize+valueSize:]
 	}
 	return clusterID, term
+}
+
+// GetRangeEnd is like that method of a RangeRequest, with which package routing recognises a list. It returns nil if the
+// message is malformed.
+func (f *frame) GetRangeEnd() []byte {
+	for rest := f.data.Materialize(); len(rest) > 0; {
+		field, wireType, size := protowire.ConsumeField(rest)
+		if size < 0 {
+			return nil
+		}
+		if field == rangeEndField && wireType == protowire.BytesType {
+			_, _, tagSize := protowire.ConsumeTag(rest)
+			rangeEnd, _ := protowire.ConsumeBytes(rest[tagSize:])
+			return rangeEnd
+		}
+		rest = rest[size:]
+	}
+	return nil
 }

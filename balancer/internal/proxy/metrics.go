@@ -22,6 +22,9 @@ var bucketsSec = [...]float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25,
 
 const lastCode = codes.Unauthenticated
 
+// labelledKinds are the values of the label "kind". In metrics, a list counts as a read.
+var labelledKinds = []decision.Kind{decision.Read, decision.Write, decision.Stream}
+
 // callMetrics counts the calls that have ended, by kind.
 type callMetrics [decision.Kinds]struct {
 	byCode   [lastCode + 1]atomic.Uint64
@@ -62,7 +65,7 @@ func declare(w io.Writer, name, metricType, help string) string {
 
 func (m *callMetrics) writeCounts(w io.Writer) {
 	name := declare(w, "calls_total", "counter", "Calls that have ended, by kind and gRPC status code.")
-	for kind := range decision.Kinds {
+	for _, kind := range labelledKinds {
 		for code := range lastCode + 1 {
 			if count := m[kind].byCode[code].Load(); count > 0 || code == codes.OK {
 				fmt.Fprintf(w, "%s{kind=%q,code=%q} %d\n", name, kind, code, count)
@@ -127,7 +130,8 @@ func writeMembers(w io.Writer, members []routing.MemberReport) {
 	}
 	name = declare(w, "member_calls_total", "counter", "Calls that were sent to the member, by kind.")
 	for _, member := range members {
-		for kind := range decision.Kinds {
+		member.Calls[decision.Read] += member.Calls[decision.List]
+		for _, kind := range labelledKinds {
 			fmt.Fprintf(w, "%s{member=%q,kind=%q} %d\n", name, member.Address, kind, member.Calls[kind])
 		}
 	}

@@ -54,6 +54,7 @@ func DialOptions(policy string) []grpc.DialOption {
 		// clientv3's resolver names round_robin in a service config, which would silently win over the default.
 		grpc.WithDisableServiceConfig(),
 		grpc.WithDefaultServiceConfig(fmt.Sprintf(`{"loadBalancingConfig": [{%q: {}}]}`, namePrefix+policy)),
+		grpc.WithChainUnaryInterceptor(markLists),
 	}
 	if decision.Policies[policy].Eager {
 		options = append(options, grpc.WithChainUnaryInterceptor(readUnaryTerm), grpc.WithChainStreamInterceptor(readStreamTerms))
@@ -198,6 +199,9 @@ type picker struct {
 
 func (p *picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 	kind := KindOf(info.FullMethodName)
+	if isList(info) {
+		kind = decision.List
+	}
 	member, ok := p.tracker.choose(kind, p)
 	if !ok {
 		return balancer.PickResult{}, balancer.ErrNoSubConnAvailable
@@ -214,7 +218,7 @@ func (p *picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 // RangeMethod is the read that clientv3 repeats after Unavailable.
 const RangeMethod = "/etcdserverpb.KV/Range"
 
-// KindOf classifies a gRPC method. A picker does not see the request, so a Txn that only reads counts as a write.
+// KindOf classifies a gRPC method, without its request. So a Txn that only reads counts as a write, and a list as a read.
 func KindOf(method string) decision.Kind {
 	switch method {
 	case "/etcdserverpb.KV/Put", "/etcdserverpb.KV/DeleteRange", "/etcdserverpb.KV/Txn", "/etcdserverpb.KV/Compact",

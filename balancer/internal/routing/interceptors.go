@@ -1,17 +1,37 @@
 package routing
 
-// This file does the two things that a balancer cannot: it reads the term in responses, and it ends streams and reads.
+// This file does what a balancer cannot: it recognises lists, reads the term in responses, and ends streams and reads.
 
 import (
 	"context"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/balancer"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"etcdsim-balancer/internal/decision"
 )
+
+// rangeStreamMethod sends the response to a list in parts. It exists from etcd 3.7 on.
+const rangeStreamMethod = "/etcdserverpb.KV/RangeStream"
+
+type listKey struct{}
+
+// markLists notes in a call's context that it is a list, since a picker gets the context but not the request.
+func markLists(ctx context.Context, method string, request, response any, conn *grpc.ClientConn,
+	invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	if ranged, ok := request.(interface{ GetRangeEnd() []byte }); ok && method == RangeMethod && len(ranged.GetRangeEnd()) > 0 {
+		ctx = context.WithValue(ctx, listKey{}, true)
+	}
+	return invoke(ctx, method, request, response, conn, options...)
+}
+
+// isList reports whether a call is a decision.List. After ReplaceRoundRobin, which adds no interceptors, a Range never is.
+func isList(call balancer.PickInfo) bool {
+	return call.FullMethodName == rangeStreamMethod || call.Ctx.Value(listKey{}) != nil
+}
 
 // ReadTerm passes the header of one of etcd's responses to SawTerm. It ignores any other message.
 func ReadTerm(message any) {

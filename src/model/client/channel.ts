@@ -155,7 +155,8 @@ export class Channel {
     done: (outcome: Outcome) => void,
     attempt: Attempt = { placed: undefined },
   ): Attempt {
-    const info: PickInfo = { kind: request.kind, mutation: isMutation(request) };
+    const isList = request.kind === 'range' && Boolean(request.rangeEnd);
+    const info: PickInfo = { kind: request.kind, mutation: isMutation(request), isList };
     this.place({
       attempt,
       info,
@@ -209,7 +210,7 @@ export class Channel {
   ): void {
     this.place({
       attempt: undefined,
-      info: { kind: opening.kind === 'watch-open' ? 'watch' : 'lease-keep-alive', mutation: false },
+      info: { kind: opening.kind === 'watch-open' ? 'watch' : 'lease-keep-alive', mutation: false, isList: false },
       start: (subconnection) => {
         const id = this.nextId++;
         subconnection.openStream({ ...opening, id }, handlers);

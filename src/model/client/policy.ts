@@ -27,6 +27,8 @@ export type ReadySubconnections = readonly [PickableSubconnection, ...PickableSu
 export interface PickInfo {
   readonly kind: Request['kind'] | 'watch';
   readonly mutation: boolean;
+  /** Whether it is a `range` over many keys, as opposed to a get of one key. Pages and counts are lists too. */
+  readonly isList: boolean;
 }
 
 export type PickResult =

@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { Outcome } from '../../../src/model/api/index.ts';
-import type { EtcdClient, PickerPolicy } from '../../../src/model/client/index.ts';
+import type { Outcome, Request } from '../../../src/model/api/index.ts';
+import type { EtcdClient, PickerPolicy, PickInfo } from '../../../src/model/client/index.ts';
 import { SEEDS } from '../../seeds.ts';
 import { get, put, TestCluster } from '../etcd/cluster-fixture.ts';
 
@@ -173,6 +174,27 @@ describe('a custom policy', () => {
       pick: ({ mutation }) => ({ kind: 'complete', subconnection: mutation ? ready[0]! : ready[ready.length - 1]! }),
     }),
   };
+
+  const KINDS: { name: string; request: Request; kind: string }[] = JSON.parse(
+    readFileSync('balancer/testdata/kinds.json', 'utf8'),
+  );
+
+  test.each(KINDS)('takes $name for a $kind, as the Go policies do', ({ request, kind }) => {
+    const seen: PickInfo[] = [];
+    const cluster = TestCluster.settled();
+    const client = cluster.clientWith({
+      ...ends,
+      newPicker: (ready) => ({
+        pick(call) {
+          seen.push(call);
+          return { kind: 'complete', subconnection: ready[0] };
+        },
+      }),
+    });
+    cluster.runFor(SECOND_US);
+    cluster.call(client, request);
+    expect(seen.at(-1)).toEqual({ kind: request.kind, mutation: kind === 'write', isList: kind === 'list' });
+  });
 
   test('can route reads and writes to different members', () => {
     const cluster = TestCluster.settled();

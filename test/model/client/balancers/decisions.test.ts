@@ -30,6 +30,7 @@ interface DecisionStep {
   surplus: number[];
   write?: Place;
   read?: Place;
+  list?: Place;
   stream?: Place;
 }
 interface Case {
@@ -44,9 +45,10 @@ const CASES: Case[] = JSON.parse(
   readFileSync(new URL('../../../../balancer/testdata/decisions.json', import.meta.url), 'utf8'),
 );
 const CALLS = {
-  write: { kind: 'put', mutation: true },
-  read: { kind: 'range', mutation: false },
-  stream: { kind: 'watch', mutation: false },
+  write: { kind: 'put', mutation: true, isList: false },
+  read: { kind: 'range', mutation: false, isList: false },
+  list: { kind: 'range', mutation: false, isList: true },
+  stream: { kind: 'watch', mutation: false, isList: false },
 } as const;
 const EVICTIONS = [
   ['ends', 'activeStreams'],

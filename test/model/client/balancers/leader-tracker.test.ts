@@ -37,12 +37,12 @@ function status(leader: string | undefined, raftTerm: number): Outcome {
 
 function answer(endpoint: string, placedUs: number, leader: string, raftTerm: number): CallEnd {
   const header = { member: endpoint, revision: 1, raftTerm, leader };
-  return { call: { kind: 'put', mutation: true }, endpoint, placedUs, outcome: { kind: 'put', header } };
+  return { call: { kind: 'put', mutation: true, isList: false }, endpoint, placedUs, outcome: { kind: 'put', header } };
 }
 
 function failure(endpoint: string, placedUs: number): CallEnd {
   const outcome = { kind: 'error', code: 'DeadlineExceeded', text: 'context deadline exceeded' } as const;
-  return { call: { kind: 'put', mutation: true }, endpoint, placedUs, outcome };
+  return { call: { kind: 'put', mutation: true, isList: false }, endpoint, placedUs, outcome };
 }
 
 describe('a late response to the leader tracker', () => {

@@ -38,7 +38,7 @@ function status(member: string, leader: string | undefined): Outcome {
 
 function failure(endpoint: string, placedUs: number): CallEnd {
   const outcome = { kind: 'error', code: 'DeadlineExceeded', text: 'context deadline exceeded' } as const;
-  return { call: { kind: 'put', mutation: true }, endpoint, placedUs, outcome };
+  return { call: { kind: 'put', mutation: true, isList: false }, endpoint, placedUs, outcome };
 }
 
 describe('the status tracker', () => {
