@@ -32,6 +32,13 @@ export const KEY_OPTIONS = {
   },
 } as const;
 
+export const CONSISTENCY = {
+  type: 'one-of',
+  words: ['linearizable', 'serializable'],
+  default: 'linearizable',
+  help: 'whether reads are linearizable, or serializable and possibly stale',
+} as const;
+
 interface ChosenKey {
   readonly key: string;
   /** The size of the values that the stream writes to it. */

@@ -8,10 +8,11 @@
  */
 
 import { type Process, sleep, spawn } from '../../../engine/index.ts';
-import { prefixRangeEnd, type RangeResponse } from '../../api/index.ts';
+import type { RangeResponse } from '../../api/index.ts';
 import type { EtcdClient } from '../../client/index.ts';
-import { KEY_OPTIONS, newKeyChooser, timestampedValue } from './keys.ts';
+import { CONSISTENCY, KEY_OPTIONS, newKeyChooser, timestampedValue } from './keys.ts';
 import { lease } from './lease.ts';
+import { list } from './list.ts';
 import { operation, type StreamOperation } from './operation.ts';
 import { watch } from './watch.ts';
 
@@ -141,13 +142,6 @@ const deletion = operation({
   },
 });
 
-const CONSISTENCY = {
-  type: 'one-of',
-  words: ['linearizable', 'serializable'],
-  default: 'linearizable',
-  help: 'whether reads are linearizable, or serializable and possibly stale',
-} as const;
-
 const get = operation({
   name: 'get',
   summary: 'reads one key',
@@ -161,54 +155,6 @@ const get = operation({
     return function* (client) {
       const { kind } = yield* call(client, name, { kind: 'range', key: nextKey().key, serializable });
       return kind === 'range';
-    };
-  },
-});
-
-/** A list chooses no key, so it has all key options but `order`. */
-const { order, ...LISTED_KEYS } = KEY_OPTIONS;
-
-/** Source of the pages: Kubernetes, apiserver/pkg/storage/etcd3/store.go (GetList). */
-const list = operation({
-  name: 'list',
-  summary: 'reads all keys with the prefix, paginated if there is a limit; all pages are read at the same revision',
-  options: {
-    ...LISTED_KEYS,
-    consistency: CONSISTENCY,
-    limit: { type: 'whole-number', min: 0, max: 1e7, default: 0, help: 'maximum keys per page; 0: all at once' },
-    returns: {
-      type: 'one-of',
-      words: ['values', 'keys', 'count'],
-      default: 'values',
-      help: 'what etcd sends: keys with their values, only keys, or only the count',
-    },
-  },
-  keyUse: 'lists',
-  begin({ prefix, record, observe, name, call }, { consistency, limit, returns }) {
-    const request = {
-      kind: 'range',
-      rangeEnd: prefixRangeEnd(prefix),
-      serializable: consistency === 'serializable',
-      limit,
-      countOnly: returns === 'count',
-      keysOnly: returns === 'keys',
-    } as const;
-    return function* (client) {
-      let key = prefix;
-      let revision = 0;
-      let found = 0;
-      for (;;) {
-        const page = yield* call(client, 'list', { ...request, key, revision });
-        if (page.kind !== 'range') return false;
-        const last = page.kvs.at(-1);
-        found += last === undefined ? page.count : page.kvs.length;
-        if (!page.more || last === undefined) break;
-        record.count('further_pages');
-        key = `${last.key}\0`;
-        revision ||= page.header.revision;
-      }
-      observe(`listed_keys_${name}`, 'count', found);
-      return true;
     };
   },
 });
