@@ -1,9 +1,9 @@
-import { exp, type Simulator, type Stream } from '../../../engine/index.ts';
+import { exp, type Process, type Simulator, type Stream } from '../../../engine/index.ts';
 import type { Apiserver } from './apiserver.ts';
 import type { ResourceCache } from './resource-cache.ts';
 
-/** Learns when an apiserver closes or refuses a client's watch. */
-export type WatchObserver = (what: 'closed' | 'refused') => void;
+/** Learns when an apiserver closes or refuses a client's watch, or has served the list before one. */
+export type WatchObserver = (what: 'closed' | 'refused' | 'listed') => void;
 
 /** How a client reaches the API. */
 export interface ApiRoute {
@@ -23,6 +23,8 @@ interface ApiWatchParts extends ApiRoute {
   readonly isOn: () => boolean;
   /** Called whenever the watch has opened, so that the client can catch up with the apiserver's cache. */
   readonly opened?: (apiserver: Apiserver) => void;
+  /** The size of the list that the client needs if it cannot resume. It needs none if this is missing or returns undefined. */
+  readonly listBytes?: (apiserver: Apiserver) => number | undefined;
   /** The pause before every new attempt; default: client-go's back-off. */
   readonly pauseUs?: number;
 }
@@ -45,12 +47,13 @@ export function retryAfterUs(unreadyUs: number): number {
 
 /**
  * A client's watch at an apiserver's watch cache. It ends with the apiserver, and when the cache is reinitialized. The client
- * then watches again, and backs off while it is refused.
+ * then watches again, and backs off while it is refused. If the cache no longer has its last revision, it lists again first. The
+ * cache serves that list without asking etcd.
  *
  * Source: client-go/tools/cache/reflector.go; apiserver/pkg/storage/cacher/cacher.go (startCaching, Watch).
  *
- * Model: when a client relists after an API server has closed its watch, the list returns instantly and costs the API server
- * nothing. In a large real cluster, these lists add load to the API servers and delay recovery.
+ * Model: an informer's list costs only the API server's CPU time, and does not queue in API Priority and Fairness. A kubelet lists
+ * only its pods. Real kubelets also list Services and other resources, so a large real cluster recovers later.
  */
 export class ApiWatch {
   /** The apiserver at which the watch is open; undefined while it is closed. */
@@ -92,12 +95,40 @@ export class ApiWatch {
   };
 
   private readonly attempt = (generation: number): void => {
-    const { simulator, record, isOn, opened, pauseUs } = this.parts;
-    if (generation !== this.generation || !isOn()) return;
+    if (!this.isWanted(generation)) return;
     const apiserver = this.parts.apiserver();
     const cache = this.cacheAt(apiserver);
-    const isConnected = apiserver.accepts && !this.parts.isRefused?.() && !this.parts.isCutOff?.(apiserver);
-    // The watch succeeds if the client lists first, or resumes from a revision that is not older than the cache's last list.
+    const needsList = this.revision === undefined && !apiserver.isBeingResumed;
+    const bytes = needsList && cache.isReady && this.reaches(apiserver) ? this.parts.listBytes?.(apiserver) : undefined;
+    if (bytes === undefined) {
+      this.watchAt(apiserver);
+      return;
+    }
+    const { revision } = cache;
+    apiserver.accept(serveList(apiserver, bytes), (isServed) => {
+      if (!this.isWanted(generation)) return;
+      if (isServed) {
+        this.revision = revision;
+        this.parts.record('listed');
+      }
+      this.watchAt(apiserver);
+    });
+  };
+
+  private isWanted(generation: number): boolean {
+    return generation === this.generation && this.parts.isOn();
+  }
+
+  private reaches(apiserver: Apiserver): boolean {
+    return apiserver.accepts && !this.parts.isRefused?.() && !this.parts.isCutOff?.(apiserver);
+  }
+
+  /** Opens the watch, or schedules another attempt if it is refused. */
+  private watchAt(apiserver: Apiserver): void {
+    const { simulator, record, opened, pauseUs } = this.parts;
+    const cache = this.cacheAt(apiserver);
+    const isConnected = this.reaches(apiserver);
+    // The watch succeeds if it begins now, or resumes from a revision that is not older than the cache's last list.
     if (isConnected && cache.isReady && (this.revision ?? cache.listedRevision) >= cache.listedRevision) {
       this.at = apiserver;
       this.retries = 0;
@@ -112,9 +143,9 @@ export class ApiWatch {
     simulator.schedule(
       pauseUs ?? (isAskedToWait ? this.unreadyCachePauseUs(apiserver) : this.backOff()),
       this.attempt,
-      generation,
+      this.generation,
     );
-  };
+  }
 
   private unreadyCachePauseUs(apiserver: Apiserver): number {
     // Older releases hold the request until the cache is ready.
@@ -136,4 +167,11 @@ export class ApiWatch {
   private cacheAt(apiserver: Apiserver): ResourceCache {
     return apiserver.cache(this.parts.resource);
   }
+}
+
+function* serveList(apiserver: Apiserver, bytes: number): Process<true> {
+  yield* apiserver.serve();
+  yield* apiserver.workOnObjects('encode', bytes);
+  yield* apiserver.serve();
+  return true;
 }

@@ -1,12 +1,19 @@
 import { partitionPoint } from '../../../engine/index.ts';
 import type { KeyValue } from '../../api/index.ts';
 
+/** The total size of the objects' values. */
+export function bytesOf(objects: readonly KeyValue[]): number {
+  return objects.reduce((sum, { value }) => sum + value.sizeBytes, 0);
+}
+
 /**
  * The objects of a watch cache, by key and in insertion order, like a Map.
  *
  * Most objects of a large cluster are listed once and never touched again. They stay in the sorted list, which saves hashing them.
  */
 export class CachedObjects {
+  /** The total size of the objects' values. */
+  sizeBytes = 0;
   /** The objects from the initial list, sorted by key. Deleted objects stay here, and are marked in `deletedIndexes`. */
   private readonly listed: KeyValue[] = [];
   /** Memoizes `search`: a key's index in `listed`. */
@@ -26,6 +33,7 @@ export class CachedObjects {
 
   set(kv: KeyValue): void {
     const index = this.indexOf(kv.key);
+    this.sizeBytes += kv.value.sizeBytes - this.bytesAt(kv.key, index);
     if (index === undefined) this.added.set(kv.key, kv);
     else this.listed[index] = kv;
   }
@@ -33,6 +41,7 @@ export class CachedObjects {
   /** @param page in ascending order of its keys */
   setAll(page: readonly KeyValue[]): void {
     const isNextPage = this.added.size === 0 && (this.listed.at(-1)?.key ?? '') < (page[0]?.key ?? '');
+    if (isNextPage) this.sizeBytes += bytesOf(page);
     for (const kv of page) {
       if (isNextPage) this.listed.push(kv);
       else this.set(kv);
@@ -41,6 +50,7 @@ export class CachedObjects {
 
   delete(key: string): void {
     const index = this.indexOf(key);
+    this.sizeBytes -= this.bytesAt(key, index);
     if (index === undefined) this.added.delete(key);
     else {
       this.indexes.delete(key);
@@ -52,6 +62,10 @@ export class CachedObjects {
     const { listed, deletedIndexes } = this;
     for (let i = 0; i < listed.length; i++) if (!deletedIndexes.has(i)) yield listed[i]!;
     yield* this.added.values();
+  }
+
+  private bytesAt(key: string, index: number | undefined): number {
+    return (index === undefined ? this.added.get(key) : this.listed[index])?.value.sizeBytes ?? 0;
   }
 
   private indexOf(key: string): number | undefined {

@@ -17,6 +17,7 @@ interface Host {
   cache(name: string): ResourceCache;
   /** @returns the store's revision; undefined after an error */
   listOnce(name: string, take: (kvs: readonly KeyValue[]) => void): Process<number | undefined>;
+  syncInformer(name: string): Process;
 }
 
 interface ReflectorParts {
@@ -148,6 +149,7 @@ export class Reflector {
       if (revision === undefined) continue;
       cache.replace(pages.flat());
       cache.becomeReady(revision);
+      spawn(apiserver.syncInformer(name));
       return this.follow(revision);
     }
   }

@@ -36,6 +36,10 @@ export class ResourceCache {
     return this.objects.size;
   }
 
+  get sizeBytes(): number {
+    return this.objects.sizeBytes;
+  }
+
   get(key: string): KeyValue | undefined {
     return this.objects.get(key);
   }

@@ -37,3 +37,20 @@ export function isAtOtherEtcd(client: string, events: EventStorage, release: Rel
   const servesEvents = resourceOf(client) === 'events';
   return events === 'elsewhere' ? servesEvents : !servesEvents;
 }
+
+/**
+ * The resources of the apiserver's shared informers, which serve authentication, authorization and admission.
+ *
+ * Source: the lists that a starting API server of 1.34 sends to itself, without those of its controllers' private informers.
+ *
+ * Model: an API server's own informers cover the same resources in all releases, and copy a watch cache only once it is filled. Real
+ * informers may also read pages from etcd before that.
+ */
+export const INFORMER_RESOURCES = new Set(
+  `clusterrolebindings clusterroles csidrivers endpointslices flowschemas ingressclasses ipaddresses limitranges minions
+  mutatingwebhookconfigurations namespaces persistentvolumeclaims persistentvolumes pods priorityclasses prioritylevelconfigurations
+  resourcequotas resourceslices rolebindings roles runtimeclasses secrets serviceaccounts servicecidrs services/specs storageclasses
+  validatingadmissionpolicies validatingadmissionpolicybindings validatingwebhookconfigurations volumeattachments`.split(
+    /\s+/,
+  ),
+);

@@ -113,8 +113,8 @@ export class Probe {
 
   private newWatch(resource: string, route: ApiRoute): ApiWatch {
     const { env, records } = this.parts;
-    const record = (what: 'closed' | 'refused'): void => {
-      this.watches[what]++;
+    const record = (what: 'closed' | 'refused' | 'listed'): void => {
+      if (what !== 'listed') this.watches[what]++;
       records.apiservers.clientWatch(what);
     };
     return new ApiWatch({

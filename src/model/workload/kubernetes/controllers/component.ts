@@ -206,7 +206,8 @@ export class Component {
       exit,
       apiserver,
       newInformer: (resource) => {
-        const informer = new Informer({ machine, apiserver, recordWatch: records.apiservers.clientWatch }, resource);
+        const parts = { machine, apiserver, recordWatch: records.apiservers.clientWatch };
+        const informer = new Informer({ ...parts, hasListed: resource === this.kind.watches }, resource);
         this.informers.set(resource, informer);
         return informer;
       },
@@ -234,8 +235,9 @@ class StandbyWatch {
 
   constructor(resource: string | undefined, { machine, apiserver, recordWatch }: InformerParts) {
     const parts = { simulator: machine.simulator, apiserver, record: recordWatch, isOn: () => machine.isUp };
-    this.watch =
-      resource === undefined ? undefined : new ApiWatch({ ...parts, resource, opened: () => this.opened.fire() });
+    const listBytes = (at: Apiserver): number => at.cache(resource!).sizeBytes;
+    const opened = (): void => this.opened.fire();
+    this.watch = resource === undefined ? undefined : new ApiWatch({ ...parts, resource, listBytes, opened });
     this.watch?.open();
   }
 

@@ -21,6 +21,8 @@ export interface InformerParts {
   readonly machine: ProcessCpu;
   readonly apiserver: () => Apiserver;
   readonly recordWatch: WatchObserver;
+  /** Whether the process has listed the resource already, while it waited for its lease. */
+  readonly hasListed?: boolean;
 }
 
 /** @param object the last version that the informer has seen, even if the object was deleted */
@@ -42,13 +44,14 @@ export class Informer {
   /** For each key, the newest event that still waits for the CPU. */
   private readonly queued = new Map<string, WatchEvent>();
 
-  constructor({ machine, apiserver, recordWatch: record }: InformerParts, resource: string) {
+  constructor({ machine, apiserver, recordWatch: record, hasListed = false }: InformerParts, resource: string) {
     this.machine = machine;
     this.resource = resource;
     this.enqueue = machine.orderedWorker(INFORMER_EVENT_US, (event) => this.apply(event));
     const isOn = (): boolean => machine.isUp;
     const opened = (at: Apiserver): void => this.catchUp(at);
-    this.watch = new ApiWatch({ simulator: machine.simulator, resource, apiserver, record, isOn, opened });
+    const listBytes = (at: Apiserver) => (hasListed && !this.synced.fired ? undefined : at.cache(resource).sizeBytes);
+    this.watch = new ApiWatch({ simulator: machine.simulator, resource, apiserver, record, isOn, opened, listBytes });
     this.watch.open();
   }
 

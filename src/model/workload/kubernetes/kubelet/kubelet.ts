@@ -9,6 +9,7 @@ import type { ApiCall, ApiCallResult } from '../../apiserver/api-call.ts';
 import { ApiClient, SILENCE_US } from '../../apiserver/api-client.ts';
 import { ApiWatch } from '../../apiserver/api-watch.ts';
 import type { Apiserver } from '../../apiserver/apiserver.ts';
+import { bytesOf } from '../../apiserver/cached-objects.ts';
 import type { Release } from '../../apiserver/release.ts';
 import type { PowerLoss, WorkloadEnv } from '../../workload.ts';
 import type { ApiserverPool } from '../apiserver-pool.ts';
@@ -105,6 +106,7 @@ class Kubelet {
       isCutOff: this.isCutOff,
       record: parts.records.apiservers.clientWatch,
       isOn: this.isOn,
+      listBytes: (apiserver) => bytesOf(parts.pool.podsOn(apiserver, number)),
       opened: (apiserver) => this.catchUp(apiserver),
     });
     this.watch.open();

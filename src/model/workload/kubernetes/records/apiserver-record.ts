@@ -20,7 +20,13 @@ export const apiserverName = (index: number): string => `apiserver${index + 1}`;
 export class ApiserverRecord {
   private readonly env: WorkloadEnv;
   private isCounting = false;
-  private readonly counts = { apiserver_restarts: 0, watch_retries: 0, watch_cache_restarts: 0, watches_closed: 0 };
+  private readonly counts = {
+    apiserver_restarts: 0,
+    watch_retries: 0,
+    watch_cache_restarts: 0,
+    watches_closed: 0,
+    informer_lists: 0,
+  };
   private readonly bursts = new Map<string, { count: number; lastUs: number }>();
   private readonly unready = new Set<number>();
   private unreadyTime: Stopwatch | undefined = undefined;
@@ -38,6 +44,7 @@ export class ApiserverRecord {
 
   readonly clientWatch: WatchObserver = (what) => {
     if (this.isCounting && what === 'closed') this.counts.watches_closed++;
+    if (this.isCounting && what === 'listed') this.counts.informer_lists++;
   };
 
   /** Records that etcd has ended a watch cache's watch `times` times at apiserver `index`. @param next how the cache reacted */
