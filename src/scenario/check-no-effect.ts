@@ -142,7 +142,7 @@ function* byWorkload({ file, choices }: CheckContext): Generator<Disabled> {
     yield {
       paths: [`workload.${option}`],
       reason: ` ${reason}`,
-      isAtDefault: written[option] === declared[option]?.default,
+      isAtDefault: option in declared && written[option] === declared[option]!.default,
       ...(example && { enabledBy: example }),
     };
   }

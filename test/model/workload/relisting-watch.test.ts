@@ -1,6 +1,7 @@
 /* Tests the watches of `mixed` that list their prefix first, and again after a compaction. */
 
 import { describe, expect, test } from 'vitest';
+import { parseScenario } from '../../../src/index.ts';
 import { runScenario } from '../../../src/run/index.ts';
 import { OPTIONS, resolved } from '../../run/scenarios.ts';
 
@@ -43,7 +44,7 @@ describe('a watch with list', () => {
   });
 
   test('that begins during the run lists first, page by page', () => {
-    const value = run({ list: true, limit: 8, at: '2s' }, []);
+    const value = run({ list: true, 'list-limit': 8, at: '2s' }, []);
     expect([value('relists_informers'), value('list_latency_count')]).toEqual([0, 3 * 3]);
     expect(value('watch_event_latency_informers_count')).toBeGreaterThan(150);
   });
@@ -57,4 +58,10 @@ describe('a watch with list', () => {
     const ended = run({ ...watch, for: '1s' }, [hang]);
     expect([ended('errors_informers'), ended('list_latency_count')]).toEqual([3, undefined]);
   });
+});
+
+test('list-limit without list gets a warning', () => {
+  const workload = { kind: 'mixed', streams: { w: { operation: 'watch', 'list-limit': 5 } } };
+  const { warnings } = parseScenario(JSON.stringify({ name: 'w', workload, stop: { after: '1s' } }));
+  expect(warnings.join()).toMatch(/streams\.w\.list-limit.*without list: true/);
 });
