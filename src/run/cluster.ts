@@ -82,6 +82,8 @@ export class Cluster {
   readonly endpoints: (readonly Endpoint[])[];
   /** Makes a new process for an apiserver. The processes are named `apiserver1`, then `apiserver1/2` after a restart, and so on. */
   readonly newClientProgram: (apiserverIndex: number) => ClientProgram;
+  /** The OS processes of `programs`, and of those that have replaced them after a restart. */
+  readonly clientProcesses: Program[] = [];
   /** Makes a process on the first apiserver's host that has this member as its only endpoint, as etcdctl often has. */
   readonly newDirectProgram: (member: Member) => ClientProgram;
   /** The CPU of each host. */
@@ -202,12 +204,14 @@ export class Cluster {
     return (index) => {
       const processNumber = ++processCounts[index]!;
       const suffix = processNumber === 1 ? '' : `/${processNumber}`;
+      const program = this.newProgram(index);
+      this.clientProcesses.push(program);
       return new ClientProgram({
         name: `apiserver${index + 1}${suffix}`,
         simulator: this.simulator,
         network: this.network,
         host: this.programHosts[index]!,
-        program: this.newProgram(index),
+        program,
         endpoints: this.endpoints[index]!,
         config: client,
         hasProxy: client.proxy,

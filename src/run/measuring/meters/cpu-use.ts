@@ -7,7 +7,7 @@ export const cpuUse = sinceStart(busyUs, ({ record }, before, now) => {
   for (const [name, us] of now) record(`cpu_${name}`, 's', (us - before.get(name)!) / 1e6);
 });
 
-function busyUs({ members, programs }: Cluster): ReadonlyMap<string, number> {
-  const clientsUs = sum(programs, ({ program }) => program.busyUs);
+function busyUs({ members, clientProcesses }: Cluster): ReadonlyMap<string, number> {
+  const clientsUs = sum(clientProcesses, (program) => program.busyUs);
   return new Map([...members.map(({ name, cpuBusyUs }) => [name, cpuBusyUs] as const), ['clients', clientsUs]]);
 }

@@ -12,7 +12,7 @@ test.each(SEEDS)('CachedObjects behaves like a Map, including its iteration orde
     const objects = new CachedObjects();
     const map = new Map<string, KeyValue>();
     for (const [modRevision, [action, keys]] of steps.entries()) {
-      const kvs = keys.map((key) => ({ key, modRevision }) as KeyValue);
+      const kvs = keys.map((key) => ({ key, modRevision, value: { sizeBytes: modRevision } }) as KeyValue);
       if (action === 'list') objects.setAll(kvs);
       for (const kv of kvs) {
         if (action === 'get') expect(objects.get(kv.key)).toBe(map.get(kv.key));
@@ -25,6 +25,7 @@ test.each(SEEDS)('CachedObjects behaves like a Map, including its iteration orde
       }
       expect([...objects.values()]).toEqual([...map.values()]);
       expect(objects.size).toBe(map.size);
+      expect(objects.sizeBytes).toBe(map.values().reduce((sum, kv) => sum + kv.modRevision, 0));
     }
   });
   await fc.assert(property, { seed, numRuns: 200 });

@@ -21,7 +21,7 @@ function informerOf(...existing: KeyValue[]) {
   const tasks: (() => void)[] = [];
   const program = { alive: true, run: (_: number, task: () => void) => tasks.unshift(task) } as unknown as Program;
   const machine = new ProcessCpu({ name: 'controller', program, cpuScale: 1, release: KUBERNETES_1_20 }, simulator);
-  const apiserver = { accepts: true, cache: () => cache } as unknown as Apiserver;
+  const apiserver = { accepts: true, isBeingResumed: true, cache: () => cache } as unknown as Apiserver;
   const seen: string[] = [];
   new Informer({ machine, apiserver: () => apiserver, recordWatch: () => {} }, 'pods').onChange(
     ({ key, version }, change) => seen.push(`${change} ${key}${version}`),
