@@ -27,7 +27,7 @@ import { checkSharedKeys } from './check-shared-keys.ts';
 import { checkStrayKeys } from './check-stray-keys.ts';
 import { namesOf } from './choices.ts';
 import { DEFAULT_VERSION } from './cluster.ts';
-import { isMap, valueAt } from './path.ts';
+import { isMap, type KeyPath, valueAt } from './path.ts';
 import { resolveRaft, resolveRelease } from './resolve.ts';
 
 /** Checks the workload and the balancer with their options, and that the run ends. */
@@ -109,24 +109,22 @@ function checkElection({ add }: CheckContext, election: LeaderElectionConfig): v
   });
 }
 
-/** Checks the options that select an API server by its number, from 1. With `starts`, the control plane starts during the run. */
-function checkApiserverNumbers(
-  { file, add, isInvalid }: CheckContext,
-  values: Readonly<Record<string, unknown>>,
-): void {
-  if (isInvalid('cluster.apiservers')) return;
-  const { users, leaseHolders, starts } = values as OptionValues<typeof KUBERNETES_OPTIONS>;
+/** Checks an option that selects an API server by its number, from 1. */
+export function checkApiserverNumber({ file, add, isInvalid }: CheckContext, path: KeyPath, number: unknown): void {
   const apiservers = file.cluster?.apiservers ?? 1;
-  const check = (path: readonly string[], number = 1): void => {
-    if (number <= apiservers) return;
-    const message = `expected the number of an API server, at most ${apiservers}, found ${number}`;
-    add({ path: ['workload', ...path], message, hint: 'cluster.apiservers says how many there are' });
-  };
-  check(['users', 'apiserver'], users.apiserver);
-  if (!starts) check(['lease-holders'], leaseHolders);
+  if (isInvalid('cluster.apiservers') || typeof number !== 'number' || number <= apiservers) return;
+  const message = `expected the number of an API server, at most ${apiservers}, found ${number}`;
+  add({ path, message, hint: 'cluster.apiservers says how many there are' });
+}
+
+/** Checks the workload's options that select an API server. With `starts`, the control plane starts during the run. */
+function checkApiserverNumbers(context: CheckContext, values: Readonly<Record<string, unknown>>): void {
+  const { users, leaseHolders, starts } = values as OptionValues<typeof KUBERNETES_OPTIONS>;
+  checkApiserverNumber(context, ['workload', 'users', 'apiserver'], users.apiserver);
+  if (!starts) checkApiserverNumber(context, ['workload', 'lease-holders'], leaseHolders);
   else if (leaseHolders !== undefined && leaseHolders > 1) {
     const message = `expected 1, found ${leaseHolders}: a control plane that starts takes its leases there`;
-    add({ path: ['workload', 'lease-holders'], message, hint: 'leave out lease-holders or starts' });
+    context.add({ path: ['workload', 'lease-holders'], message, hint: 'leave out lease-holders or starts' });
   }
 }
 

@@ -1,6 +1,7 @@
 /* Runs all checks on a scenario's plain data. Each check adds its errors and warnings to one list of *problems*. */
 
 import { inCurrentForm } from '../migrations/scenario.ts';
+import { checkApiserverRestarts } from './check-apiserver-restarts.ts';
 import { checkEndpoints, checkKeepalive } from './check-client.ts';
 import { checkCluster } from './check-cluster.ts';
 import { type AssertionProblem, checkContext, type FileProblem } from './check-context.ts';
@@ -56,6 +57,7 @@ export function checkData(
   checkSpares(context);
   checkUpgrades(context);
   checkRestarts(context);
+  checkApiserverRestarts(context);
   checkWarmUp(context);
   const disabledPaths = checkNoEffect(context);
   checkReplaced(context);

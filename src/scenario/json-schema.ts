@@ -10,6 +10,7 @@ import {
   type OptionType,
   quantityPattern,
 } from '../engine/index.ts';
+import { namesOf } from './choices.ts';
 import { FULL_RELEASE, RELEASES } from './releases.ts';
 import { SCENARIO } from './schema.ts';
 
@@ -109,20 +110,26 @@ function mapJson({ of, isLayer, others }: MapType): Json {
   const properties = Object.fromEntries(Object.entries(of).map(([name, option]) => [name, optionJson(option)]));
   const isRequired = (name: string) => of[name]!.default === undefined && of[name]!.optional === undefined;
   // A layer only overrides other settings, so none of its keys is required.
-  const required = isLayer ? [] : Object.keys(of).filter(isRequired);
+  const implying = (key: string) => others?.choices.filter(({ implied = {} }) => key in implied) ?? [];
+  const needed = isLayer ? [] : Object.keys(of).filter(isRequired);
+  const required = needed.filter((key) => implying(key).length === 0);
   const keys = { type: 'object', properties, ...(required.length === 0 ? {} : { required }) };
   if (others === undefined) return { ...keys, additionalProperties: false };
   const withOptions = others.choices.flatMap(({ name, options }) => (options === undefined ? [] : [{ name, options }]));
   // JSON Schema forbids an empty `allOf`.
   if (withOptions.length === 0) return keys;
-  return {
-    ...keys,
-    // The key `others.by`, such as a workload's `kind`, selects which further options the map has.
-    allOf: withOptions.map(({ name, options }) => {
-      const { type, additionalProperties, ...then } = mapJson({ type: 'map', of: options });
-      return { if: { properties: { [others.by]: { const: name } }, required: [others.by] }, then };
-    }),
-  };
+  // The key `others.by`, such as a workload's `kind`, selects which further options the map has, and may imply other keys.
+  const ofOptions = withOptions.map(({ name, options }) => {
+    const { type, additionalProperties, ...then } = mapJson({ type: 'map', of: options });
+    return { if: { properties: { [others.by]: { const: name } }, required: [others.by] }, then };
+  });
+  const unlessImplied = needed
+    .filter((key) => !required.includes(key))
+    .map((key) => ({
+      if: { properties: { [others.by]: { enum: namesOf(implying(key)) } } },
+      else: { required: [key] },
+    }));
+  return { ...keys, allOf: [...ofOptions, ...unlessImplied] };
 }
 
 function optionJson(option: OptionDeclaration): Json {

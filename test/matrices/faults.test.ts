@@ -134,11 +134,12 @@ const OPERATIONS: Record<string, readonly Expectation[]> = {
   'change-endpoints': [
     { options: { endpoints: ['m3'], pause: '0s' }, goal: ({ hasEnded }) => hasEnded, begun: () => true },
   ],
+  'restart-apiserver': [{ options: { kill: true }, goal: ({ hasEnded }) => hasEnded, begun: () => true }],
 };
 
 /** Runs one cell. @returns the outcome of the fault, and what the samples showed */
 function run(
-  injected: object,
+  injected: { readonly action: string },
   stateName: string,
   state: State & { readonly target: string },
   expectation?: Expectation,
@@ -185,7 +186,10 @@ function run(
       prefill: { size: '4MB', keys: 50, free: 0.75 },
     },
     network: { members: { egress: { delay: '1ms' } } },
-    workload: { kind: 'open-loop', operations: 'put', rate: '3/s' },
+    workload:
+      injected.action === 'restart-apiserver'
+        ? { kind: 'kubernetes', nodes: 0 }
+        : { kind: 'open-loop', operations: 'put', rate: '3/s' },
     faults: [...earlier, ...own],
     stop: { after: `${END_MS}ms` },
     'allow-quorum-loss': true,

@@ -102,6 +102,8 @@ export interface NamedOptions {
   /** Without one, sentences use the name. */
   readonly phrase?: Phrase;
   readonly options?: OptionDeclarations;
+  /** Values for required keys of the map that selects this choice. With this choice, those keys may be left out. */
+  readonly implied?: WrittenOptions;
 }
 
 /** A value computed from one that has been read. Not for plug-ins: a function cannot be sent to another thread. */

@@ -85,8 +85,9 @@ function readMap(
   for (const [name] of others === undefined ? undeclared : []) {
     problems.push({ path: [name], known, expected: known.length === 0 ? 'no option' : `one of ${known.join(', ')}` });
   }
+  const implied = others?.choices.find(({ name }) => name === written[others.by])?.implied;
   for (const [name, option] of Object.entries(declared)) {
-    const own = Object.hasOwn(written, name) ? written[name] : undefined;
+    const own = Object.hasOwn(written, name) ? written[name] : implied?.[name];
     const given = own === undefined && !isLayer ? option.default : own;
     if (given === undefined && (isLayer || option.optional !== undefined)) continue;
     const reading = readValue(option, given);

@@ -142,7 +142,8 @@ function targetControl(
 /** The menu choice that replaces fault `i` by another kind, at the same time and, if possible, on the same target. */
 function replacementChoice(described: DescribedScenario, fault: FaultConfig, i: number, other: Fault): MenuChoice {
   const isChosen = other.name === fault.action;
-  const target = other.whyNotLeader !== undefined && fault.target === 'leader' ? 'follower' : fault.target;
+  const kept = other.whyNotLeader !== undefined && fault.target === 'leader' ? 'follower' : fault.target;
+  const target = String(other.implied?.['target'] ?? kept);
   const options = isChosen ? fault.options : (other.example ?? {});
   const words = { id: '', options, others: [], target: targetControl(described, { action: other.name, target }, i) };
   const text = phraseText(other, contextOf(described, words));

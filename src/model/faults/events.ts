@@ -22,6 +22,8 @@ export interface Injection {
   /** If the fault slows the member: how long it can hold up one step, such as an fsync. */
   readonly stallUs?: number;
   readonly isClusterWide?: true;
+  /** Set if the fault acts on no member, so that `member` means nothing. */
+  readonly hasNoTarget?: true;
   /** Set if the fault hits everything in the member's zone. `zone` is the zone's name, if it has one. */
   readonly isZoneWide?: true;
   readonly zone?: string;

@@ -19,7 +19,7 @@ import type { Member } from '../etcd/index.ts';
 import { FaultAttempt } from './attempt.ts';
 import type { FaultConfig } from './config.ts';
 import type { FaultEvent, Injection } from './events.ts';
-import { effectOf, type Fault, type FaultEnv, isEndedBy, type Remedy } from './fault.ts';
+import { effectOf, type Fault, type FaultEnv, isEndedBy, NO_TARGET, type Remedy } from './fault.ts';
 import { until } from './operator.ts';
 import { type FaultHit, hitsOf } from './targets.ts';
 
@@ -211,6 +211,7 @@ export function injectionOf(fault: Fault, { index, members, target, options }: I
     effect: effectOf(fault, options),
     ...(fault.formOf && { form: fault.formOf(options) }),
     ...(fault.stallUs && { stallUs: fault.stallUs(target, options) }),
+    ...(fault.implied === NO_TARGET && { hasNoTarget: true }),
     ...(fault.isClusterWide && { isClusterWide: true }),
     ...(peer !== undefined && { peer }),
   };

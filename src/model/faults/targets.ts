@@ -10,7 +10,7 @@ import type { Member } from '../etcd/index.ts';
 import { leaderOf } from './cluster-state.ts';
 import type { FaultConfig } from './config.ts';
 import type { Injection } from './events.ts';
-import type { Fault, FaultEnv } from './fault.ts';
+import { type Fault, type FaultEnv, NO_TARGET } from './fault.ts';
 
 export interface FaultHit extends Partial<Pick<Injection, 'effect' | 'unreachable'>>, Pick<FaultEnv, 'side'> {
   readonly member: Member;
@@ -22,6 +22,7 @@ export function hitsOf(
   { target, otherTargets = [] }: FaultConfig,
   { env, options }: { readonly env: FaultEnv; readonly options: OptionValues<OptionDeclarations> },
 ): readonly FaultHit[] {
+  if (fault.implied === NO_TARGET) return [{ member: env.members[0]! }];
   const targets = resolveTargets([target, ...otherTargets], env.members, resolveTarget).map(({ name }) => name);
   if (targets.length === 0) return [];
 

@@ -81,7 +81,8 @@ export function linkText(injection: Pick<Injection, 'member' | 'link' | 'isZoneW
 
 /** What is done, and to which member, zone or link: `crash m1`, `remove m3`, `power-off zone a`. */
 export function injectionLabel(injection: Injection): string {
-  const { fault, form, member, isZoneWide } = injection;
+  const { fault, form, member, isZoneWide, hasNoTarget } = injection;
+  if (hasNoTarget) return fault;
   return `${form ?? fault} ${linkText(injection) || (isZoneWide ? zoneText(injection) : member)}`;
 }
 

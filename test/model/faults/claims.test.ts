@@ -452,6 +452,21 @@ const CLAIMS: Record<string, Record<string, () => void>> = {
       expect(result.members.map(({ requests }) => requests['put'] ?? 0)).toEqual([0, near(200, 2), near(200, 2)]);
     },
   },
+  'restart-apiserver': {
+    'restarts one API server, or all of them one at a time'() {
+      const set = { 'cluster.apiservers': '2', workload: '{ kind: kubernetes, nodes: 0 }', 'stop.after': '12s' };
+      const kills = (options: string) =>
+        run(`{ at: 1s, action: restart-apiserver, kill: true, ${options} }`, set)
+          .result.timeline.filter(({ text }) => text.endsWith('is killed'))
+          .map(({ text, timeMs }) => [text, timeMs / 1000]);
+      expect(kills('apiserver: 2')).toEqual([['apiserver2 is killed', 1]]);
+      // A process starts after 1 s, and is ready about 2.5 s later.
+      expect(kills('pause: 2s')).toEqual([
+        ['apiserver1 is killed', 1],
+        ['apiserver2 is killed', near(6.5, 1)],
+      ]);
+    },
+  },
 };
 
 test('every fault has a claim that is tested', () => {

@@ -201,6 +201,33 @@ describe('a real control plane under verify', { tags: ['etcd', 'kubernetes'], re
     expect(new Set(succeeded.map(({ request }: never) => request))).toEqual(new Set(['update', 'list', 'get']));
     expect(values).toMatchObject({ errors: 0, leases_lost: 0 });
   });
+
+  it('restarts its API server, which refuses calls meanwhile and then serves them again', {
+    tags: 'slow',
+  }, async () => {
+    const workload = { kind: 'kubernetes', nodes: 0, probe: { updates: '5/s', objects: 3 } };
+    const faults = [{ at: '1s', action: 'restart-apiserver', kill: true }];
+    const scenario = { cluster: { members: 1 }, workload, faults, stop: { after: '20s' } };
+    const { values, requests, timeOf } = await verify(scenario).result();
+    const readyMs = timeOf(/^restart-apiserver ends/);
+    expect(values.errors).toBeGreaterThan(4);
+    expect(requests.some(({ issued_ms, error }: never) => issued_ms > readyMs && error === '')).toBe(true);
+  });
+});
+
+it('a watch with list lists again when real etcd reports a compaction', { tags: 'etcd', retry: RETRY }, async () => {
+  const streams = {
+    writes: { operation: 'put', rate: '20/s', to: 'm1' },
+    informers: { operation: 'watch', prefix: '/quiet/', list: true, callers: 3, to: 'm3' },
+  };
+  const faults = [
+    { at: '1s', action: 'compact', target: 'm1' },
+    { at: '2s', action: 'crash', target: 'm3', for: '100ms' },
+  ];
+  const scenario = { cluster: { leader: 'm1' }, workload: { kind: 'mixed', streams }, faults, stop: { after: '7s' } };
+  const { requests, history } = await verify(scenario).result();
+  const lists = requests.filter(({ request, error }: never) => request === 'list' && error === '');
+  expect([lists.length, history]).toEqual([3, 'linearizable']);
 });
 
 it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go', 'slow'] }, async () => {

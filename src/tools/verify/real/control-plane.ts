@@ -9,6 +9,8 @@ import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { GRACE_US, POLL_US } from '../../../model/workload/kubernetes/apiserver-runner.ts';
+import type { RestartManner } from '../../../model/workload/workload.ts';
 import { RealApiClient } from './api-client.ts';
 import { nowUs, TrialFailed, until } from './clock.ts';
 import { type CommandLine, freePorts, hasEnded, type Processes, signalAndWait } from './processes.ts';
@@ -189,6 +191,18 @@ export class ControlPlane {
     const child = this.running[machine]!.get('kube-apiserver')!;
     this.running[machine]!.delete('kube-apiserver');
     await signalAndWait(child, 'SIGKILL');
+  }
+
+  /** Ends an API server, which `start` then replaces, and waits until the new one is ready. Like a kubelet, it limits a shutdown. */
+  async restartApiserver(machine: number, { kills }: RestartManner): Promise<void> {
+    const current = () => this.running[machine]!.get('kube-apiserver');
+    const old = current();
+    old?.kill(kills ? 'SIGKILL' : 'SIGTERM');
+    setTimeout(() => old?.kill('SIGKILL'), GRACE_US / 1000).unref();
+    const client = this.client(machine);
+    const isReady = async () => current() !== old && (await client.call({ path: '/readyz' })).status === 200;
+    await until('kube-apiserver to be ready', isReady, { ...START_POLLING, everyMs: POLL_US / 1000 });
+    client.close();
   }
 
   /** Kills the processes of a machine. @returns a function that starts them again */

@@ -9,7 +9,7 @@ import type { StepAttempt } from '../../../analysis/verify/observed.ts';
 import { optionValues } from '../../../engine/index.ts';
 import type { FaultConfig } from '../../../model/faults/config.ts';
 import type { Cut } from '../../../model/faults/cut-link.ts';
-import { effectOf, isEndedBy, type Remedy } from '../../../model/faults/fault.ts';
+import { effectOf, isEndedBy, NO_TARGET, type Remedy } from '../../../model/faults/fault.ts';
 import { faults } from '../../../model/faults/index.ts';
 import { resolveTargets } from '../../../model/faults/targets.ts';
 import type { FaultPeriod } from '../../../run/impact/episodes.ts';
@@ -64,13 +64,13 @@ export class RealInjector {
   ): Promise<void> {
     const { action, target, forUs, options } = config;
     const { note } = this.env;
-    const found = this.targetsOf(config);
+    const fault = faults.find(({ name }) => name === action)!;
+    const found = fault.implied === NO_TARGET ? this.env.cluster.members.slice(0, 1) : this.targetsOf(config);
     const [member] = found;
     if (member === undefined) return note(`${action}: there is no ${target}`);
     const targets = found.map(({ name }) => name);
     const attempt: Attempt = { index, outcome: 'unfinished' };
     this.attempts.push(attempt);
-    const fault = faults.find(({ name }) => name === action)!;
     const effectOfFault = effectOf(fault, optionValues(fault.options ?? {}, options));
     const traits = traitsOfPeriod({ effect: effectOfFault, index });
     const period = { fromUs: nowUs(), endUs: Number.POSITIVE_INFINITY, ...traits };

@@ -11,6 +11,7 @@ import { optionValues } from '../../../engine/index.ts';
 import type { ComponentEvent } from '../../../model/workload/events.ts';
 import { kubeApiserverInit } from '../../../model/workload/kube-apiserver-init/index.ts';
 import { OPTIONS } from '../../../model/workload/kubernetes/options.ts';
+import type { RestartManner } from '../../../model/workload/workload.ts';
 import type { ResolvedScenario } from '../../../scenario/index.ts';
 import { firstEndpoints } from '../../../scenario/placement.ts';
 import { ApiLoad } from './api-load.ts';
@@ -94,6 +95,10 @@ export class RealKubernetes implements RealWorkload {
 
   switchOff(apiserver: number): () => void {
     return this.plane!.switchOff(apiserver);
+  }
+
+  restartApiserver(apiserver: number, manner: RestartManner): Promise<void> {
+    return this.plane!.restartApiserver(apiserver, manner);
   }
 
   end(): WorkloadRecord {

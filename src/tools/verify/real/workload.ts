@@ -6,6 +6,7 @@ import type { Reported } from '../../../analysis/verify/observed.ts';
 import type { RecordedOperation } from '../../../checking/history/index.ts';
 import type { Outcome, Request } from '../../../model/api/index.ts';
 import type { ComponentEvent } from '../../../model/workload/events.ts';
+import type { RestartManner } from '../../../model/workload/workload.ts';
 
 /** A request to a real server. Times count from the start of the workload. */
 export interface RealRequest {
@@ -42,6 +43,8 @@ export interface RealWorkload {
   run(startUs: number): Promise<void>;
   /** Kills the processes on the machine of an API server. @returns a function that starts them again */
   switchOff?(apiserver: number): () => void;
+  /** Restarts an API server, and resolves when the new process is ready. */
+  restartApiserver?(apiserver: number, manner: RestartManner): Promise<void>;
   /** Gives one client program other endpoints, and resolves when it has closed its old connections. */
   changeEndpoints?(program: number, members: readonly string[]): Promise<void>;
   /** Adds an operator's request to the clients' history. @returns a function that records its outcome */
