@@ -11,7 +11,7 @@ export const PAGE_LIMIT = {
   min: 0,
   max: 1e7,
   default: 0,
-  help: 'maximum keys per page of a list; 0: all at once',
+  help: 'maximum keys per page; 0: all at once',
 } as const;
 
 interface Listing extends Pick<RangeRequest, 'limit' | 'serializable' | 'countOnly' | 'keysOnly'> {
