@@ -208,7 +208,7 @@ test('the fault matrix defines a goal for every admin operation', () => {
   expect(Object.keys(OPERATIONS).sort()).toEqual(operations.map(({ name }) => name).sort());
 });
 
-for (const { name: action, example } of faults) {
+for (const { name: action, example, implied } of faults) {
   for (const expectation of OPERATIONS[action] ?? [undefined]) {
     const options = action === 'overload' ? { clients: 1, 'value-size': '1kB', for: '100ms' } : expectation?.options;
     const target = expectation?.target ?? 'm3';
@@ -229,8 +229,9 @@ for (const { name: action, example } of faults) {
           else if (seen.goal) expect(outcome).not.toBe('not-injected');
           else expect(outcome).toBe(seen.begun ? 'unfinished' : 'not-injected');
 
-          if (outcome === 'unfinished')
-            expect(metrics[`operation_time_${action}_${state.target}`]?.isLowerBound).toBe(true);
+          // A fault without a target is recorded under the first member.
+          const member = implied === undefined ? state.target : 'm1';
+          if (outcome === 'unfinished') expect(metrics[`operation_time_${action}_${member}`]?.isLowerBound).toBe(true);
         },
       );
     });

@@ -207,7 +207,7 @@ describe('a real control plane under verify', { tags: ['etcd', 'kubernetes'], re
   }, async () => {
     const workload = { kind: 'kubernetes', nodes: 0, probe: { updates: '5/s', objects: 3 } };
     const faults = [{ at: '1s', action: 'restart-apiserver', kill: true }];
-    const scenario = { cluster: { members: 1 }, workload, faults, stop: { after: '20s' } };
+    const scenario = { cluster: { members: 1 }, workload, faults, stop: { after: '30s' } };
     const { values, requests, timeOf } = await verify(scenario).result();
     const readyMs = timeOf(/^restart-apiserver ends/);
     expect(values.errors).toBeGreaterThan(4);
