@@ -69,3 +69,12 @@ test('a cluster that has long been running lists nothing, whatever it stores', (
   expect(full!.value('informer_lists')).toBe(0);
   expect(full!.value('cpu_clients')).toBeLessThan(empty!.value('cpu_clients') + 0.1);
 });
+
+test('a watch cache that is reinitialized decodes and copies its objects again', () => {
+  const crashes = ['m1', 'm2', 'm3'].map((target) => ({ at: '3s', action: 'crash', target, for: '500ms' }));
+  const faults = [{ at: '2s', action: 'compact', target: 'm1' }, ...crashes];
+  const workload = { nodes: 0, probe: { updates: '2/s' } };
+  const [empty, full] = [{}, withPods()].map((sections) => runCluster(workload, '20s', { faults, ...sections }));
+  const addedSec = full!.value('cpu_clients') - empty!.value('cpu_clients');
+  expect(addedSec).toBeGreaterThan(0.9 * cpuSeconds(OBJECT_BYTE_US.decode + OBJECT_BYTE_US.copy));
+});
