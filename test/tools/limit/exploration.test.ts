@@ -57,6 +57,17 @@ test.each([12, 20, 31, 47, 80])('of the passing values, only the limit near %i m
   expect(passes!.runs).toHaveLength(MAX_SEEDS);
 });
 
+test('after an outlier, the search does not move past a value that fails with a late seed', async () => {
+  // Outliers are common from 40 ms on. Below that, one late seed has an outlier, at a value that the scan tries.
+  const { tried } = await searched((ms, replication) => (ms >= 40 && replication === 1 ? 150 : 30));
+  const scanned = tried.findLast(({ value }) => value < 30_000)!.value;
+  const { fails } = await searched((ms, replication) => {
+    const isOutlier = ms >= 40 ? replication === 1 : Math.round(1000 * ms) === scanned && replication === 25;
+    return isOutlier ? 150 : 30;
+  });
+  expect(fails!.value).toBe(scanned);
+});
+
 test('a value that passes beyond a failing one with its first seeds only does not make the outcome non-monotonic', async () => {
   const isLucky = (ms: number, replication: number): boolean => ms > 150 && replication !== 12;
   const { tried } = await searched((ms, replication) => (ms < 20 || isLucky(ms, replication) ? 50 : 150));
