@@ -128,7 +128,7 @@ export function comparisonRules(cells: readonly CellEvidence[]): readonly Rule[]
   return [
     // `Write latency: pick leader is 1.31 times as fast as round robin (17.6 ms versus 23.1 ms)`
     [
-      `(?:${TITLE}: |But |At the other end, )${WHERE}${LABEL} (?:is|takes|shows|gives)? ?(?:at least )?(?:([\\d.]+)(?: to ([\\d.]+))? )?([a-z ]+?) (?:as|than|from|to|with) ${LABEL}(?:, (?:depending on|since) [^(;]*?)?(?: \\((${VALUE})(?: versus (${VALUE}))?\\))?(?:; (?:with ${LABEL}, )?the winner changes (between .*))?`,
+      `(?:${TITLE}: |But |At the other end, )${WHERE}${LABEL} (?:is|takes|shows|gives)? ?(?:at least )?(?:([\\d.]+)(?: to ([\\d.]+))? )?([a-z ]+?) (?:as|than|from|to|with) ${LABEL}(?:, (?:depending on|since) [^(;]*?)?(?: \\((${VALUE})(?: versus (${VALUE}))?\\))?(?:; (?:for ${LABEL} versus [^,]+, )?the winner changes (between .*))?`,
       (title, where, label, low, high, conclusion, reference, own, other, crossing, ranges) => {
         about(title);
         said.pairs = delaysIn(where).map((delay) => [cellAt(label, delay), cellAt(reference, delay)] as const);

@@ -3,7 +3,7 @@
 import { pairs, sort } from 'd3-array';
 import type { AxisComparison } from '../../analysis/judging/comparison.ts';
 import { DELAY_AXIS } from '../../analysis/sweep/baseline.ts';
-import { describeCell, labelOf, settingOf } from './axis-words.ts';
+import { describeCell, labelOf, nameInSentence, settingOf } from './axis-words.ts';
 import { isNumeric } from './figure-layout.ts';
 import { numberOf } from './scatter.ts';
 import { type SweepComparison, winnerOf } from './sweep-comparison.ts';
@@ -14,10 +14,15 @@ import { type SweepComparison, winnerOf } from './sweep-comparison.ts';
  *
  * @param first the row whose lines are tried first
  */
-export function crossoverClause({ rows, axis, otherAxes }: SweepComparison, first: AxisComparison): string {
+export function crossoverClause({ rows, axis, otherAxes, reference }: SweepComparison, first: AxisComparison): string {
   for (const along of otherAxes.filter(isNumeric)) {
-    const fixed = [...(axis.values.length > 2 ? [axis] : []), ...otherAxes.filter((each) => each !== along)];
-    const lines = Map.groupBy(rows.filter(winnerOf), ({ cell }) => describeCell(fixed, cell));
+    const fixed = otherAxes.filter((each) => each !== along);
+    // A row compares only two values, and a third may beat both.
+    const pairOf = (value: string): string =>
+      axis.values.length > 2 ? `for ${settingOf(axis, value)} versus ${nameInSentence(axis, reference)}` : '';
+    const lines = Map.groupBy(rows.filter(winnerOf), ({ cell, value }) =>
+      [describeCell(fixed, cell), pairOf(value)].filter(Boolean).join(', '),
+    );
     const valueIn = ({ cell }: AxisComparison) => cell[along.path];
     // The axis is named once: `between 0 ms and 15 ms one-way delay`, `between load = 1 and 2`.
     const [lowText, highText] = along.path === DELAY_AXIS ? [labelOf, settingOf] : [settingOf, labelOf];

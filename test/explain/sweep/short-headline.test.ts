@@ -5,7 +5,7 @@ import { sweepReport } from '../../../src/explain/sweep/sweep-report.ts';
 import { colors } from '../../../src/report/table.ts';
 import { printedSweep } from '../../../src/tools/sweep/printed.ts';
 import { sweepSummary } from '../../../src/tools/sweep/summary.ts';
-import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.ts';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.ts';
 
 const CLIENTS = 'workload.clients';
 
@@ -41,6 +41,14 @@ test('with a second axis, the headline says at which of its values the winner ch
   expect(sweepAnswer(swept).reason).toMatch(
     /; at 10 ms one-way delay, the winner changes between clients = 10 and 100\.$/,
   );
+});
+
+test('if a third value is the best everywhere, the headline names the two values whose winner changes', () => {
+  const swept = madeUpSweep({ [DISK]: ['ssd', 'gp3', 'nvme'], [DELAY]: ['1ms', '10ms'] }, ([disk, delay], i) => {
+    const factor = { ssd: 1, gp3: delay === '1ms' ? 1.5 : 0.7, nvme: 0.2 }[disk!]!;
+    return { wait_mean: 500 * factor * (0.99 + i / 100) };
+  });
+  expect(sweepAnswer(swept).reason).toContain('; for disk = gp3 versus ssd, the winner changes between 1 ms and 10 ms');
 });
 
 test.each([[[]], [['wait_mean < 5s']]])(
