@@ -141,6 +141,8 @@ export class EtcdClient {
 
   private newCall(request: Request, { done, ticket }: RequestSender, timeoutUs: number): Call {
     const { nowUs } = this.parts.simulator;
+    const entry = this.parts.publish.calls?.issued(this.name, request, ticket);
+    if (entry !== undefined) entry.program = this.parts.program;
     return {
       request,
       invokedUs: nowUs,
@@ -151,7 +153,7 @@ export class EtcdClient {
       isOver: false,
       attempt: undefined,
       outcome: undefined,
-      route: { sentTo: undefined, entry: this.parts.publish.calls?.issued(this.name, request, ticket) },
+      route: { sentTo: undefined, entry },
       trace: this.parts.publish.requests?.issued(this.name, request),
     };
   }

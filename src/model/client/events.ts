@@ -47,6 +47,8 @@ export interface RequestSender {
 
 /** One call in that list. It must not be used after `answered`. */
 export interface CallEntry {
+  /** The process that makes the call. */
+  program: { readonly alive: boolean } | undefined;
   /** The call has been sent to a member, for the first time or again. */
   attempted(member: string): void;
   answered(outcome: Outcome): void;

@@ -23,6 +23,12 @@ describe('restart-apiserver', { tags: 'long' }, () => {
     expect(JSON.stringify(verdict)).toContain('requests failed at once');
   });
 
+  test('an outage is not explained by a request of the killed process', () => {
+    const kills = ['1s', '3s'].map((at) => ({ ...RESTART, at, kill: true }));
+    const { verdict } = explainRun(parseScenario(text(kills, { stop: { after: '25s' } })));
+    expect(JSON.stringify(verdict)).toContain('requests failed at once');
+  });
+
   test('without kill, waits for the grace period of 30 s first', () => {
     const [killed, graceful] = [true, false].map((kill) =>
       timeOf('end of restart-apiserver', text([{ ...RESTART, kill }], { stop: { after: '40s' } })),
