@@ -5,6 +5,7 @@ import { restartApiserver } from '../model/faults/restart-apiserver.ts';
 import { kubernetes } from '../model/workload/kubernetes/index.ts';
 import type { CheckContext } from './check-context.ts';
 import { checkApiserverNumber } from './check-workload.ts';
+import { REMOVE_TARGET } from './fault-targets.ts';
 
 export function checkApiserverRestarts(context: CheckContext): void {
   const { file, choices, add } = context;
@@ -20,8 +21,8 @@ export function checkApiserverRestarts(context: CheckContext): void {
     }
     checkApiserverNumber(context, ['faults', i, 'apiserver'], fault.options['apiserver']);
     if (fault.target !== NO_TARGET.target) {
-      const hint = 'remove it; to restart only one API server, give its number, as in apiserver: 1';
-      add({ path: ['faults', i, 'target'], message: `has no effect with ${fault.action}`, hint, isWarning: true });
+      const message = `has no effect with ${fault.action}`;
+      add({ path: ['faults', i, 'target'], message, hint: REMOVE_TARGET, isWarning: true });
     }
   }
 }

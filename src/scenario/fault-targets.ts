@@ -9,13 +9,17 @@ import { optionProblems, optionValues } from '../engine/index.ts';
 import { LINK_OPTIONS, linksOf } from '../model/faults/bad-link.ts';
 import type { FaultConfig } from '../model/faults/index.ts';
 import { partition } from '../model/faults/partition.ts';
+import { restartApiserver } from '../model/faults/restart-apiserver.ts';
 import { listed } from '../words/list.ts';
 import { type CheckContext, checkName } from './check-context.ts';
+import type { Choices } from './choices.ts';
 import type { KeyPath } from './path.ts';
 import { clientHostNames, zoneOfHost } from './resolve-network.ts';
 import type { FaultFile, ValidSections } from './schema.ts';
 
 const ROLES: readonly string[] = ['leader', 'follower'];
+/** The hint for a target of `restart-apiserver`. */
+export const REMOVE_TARGET = 'remove it; to restart only one API server, give its number, as in apiserver: 1';
 
 /** The zone of each member, by the member's name. */
 function memberZones({ cluster, network = {} }: ValidSections): ReadonlyMap<string, string | undefined> {
@@ -88,8 +92,8 @@ export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyP
   for (const [i, name] of names.entries()) {
     const at = isList ? [...path, i] : path;
     const what = zones.length > 0 ? 'member or zone with members' : 'member';
-    const isZone = [...zoneOf.values()].includes(name);
-    const advise = isZone ? () => ({ hint: zoneHint(name, zoneOf) }) : undefined;
+    const hint = targetHint(name, declared, zoneOf);
+    const advise = hint === undefined ? undefined : () => ({ hint });
     if (!checkName(context, { path: at, name, what, known: [...members, ...zones], advise })) return;
     if (name !== 'follower' && names.indexOf(name) < i) {
       add({ path: at, message: `expected each target once, found "${name}" a second time`, hint: 'remove it' });
@@ -149,8 +153,19 @@ export function checkLink({ file, add }: CheckContext, fault: FaultFile, path: K
   }
 }
 
-/** The hint for a zone as the target of a fault that takes only members. */
-function zoneHint(zone: string, zoneOf: ReadonlyMap<string, string | undefined>): string {
-  const members = [...zoneOf.keys()].filter((member) => zoneOf.get(member) === zone);
-  return `${zone} is a zone, which only power-off and partition take, and egress-delay or packet-loss with a peer; use action: power-off to lose the whole zone, or write this fault for ${members.length > 1 ? 'each of ' : ''}${listed(members)}`;
+/** The hint for a target that the fault does not take, if it is a zone or an API server. */
+function targetHint(
+  name: string,
+  fault: Choices['faults'][number] | undefined,
+  zoneOf: ReadonlyMap<string, string | undefined>,
+): string | undefined {
+  if (fault === restartApiserver) return REMOVE_TARGET;
+  if (/api-?server/i.test(name))
+    return 'a target is an etcd member; for an API server, use action: restart-apiserver without a target';
+  const members = [...zoneOf.keys()].filter((member) => zoneOf.get(member) === name);
+  if (members.length === 0) return undefined;
+  const forMembers = `write this fault for ${members.length > 1 ? 'each of ' : ''}${listed(members)}`;
+  if (fault?.linkOf !== undefined)
+    return `${name} is a zone, so name the other end of its links with peer, or ${forMembers}`;
+  return `${name} is a zone, which only power-off and partition take, and egress-delay or packet-loss with a peer; use action: power-off to lose the whole zone, or ${forMembers}`;
 }

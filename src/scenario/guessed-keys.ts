@@ -38,6 +38,7 @@ const OTHER_NAMES: readonly { readonly keys: readonly string[]; readonly names: 
     keys: ['for', 'action'],
     names: 'duration length lasts downtime restart restartafter recover recoverafter heal healafter',
   },
+  { keys: ['peer', 'action'], names: 'to dst dest destination other' },
   { keys: ['every', 'action'], names: 'interval period repeat' },
   { keys: ['kind'], names: 'type mode model' },
   { keys: ['operations'], names: 'op ops operation verb verbs method command mix weights' },
@@ -55,6 +56,8 @@ const OTHER_NAMES: readonly { readonly keys: readonly string[]; readonly names: 
   { keys: ['loss', 'delay'], names: 'drop drops droprate lossrate' },
   { keys: ['fsync'], names: 'latency delay sync synclatency fsynclatency writelatency' },
   { keys: ['members', 'raft'], names: 'size count servers peers voters instances' },
+  { keys: ['ratio', 'peer'], names: 'loss' },
+  { keys: ['delay', 'peer'], names: 'latency' },
   { keys: ['cores'], names: 'count cpus vcpus threads' },
   { keys: ['zone'], names: 'region site datacenter dc az location' },
   { keys: ['balancer'], names: 'lb loadbalancer loadbalancing policy routing strategy' },
@@ -112,6 +115,7 @@ const TRANSLATIONS: readonly (readonly [key: RegExp, translate: Translate])[] = 
   [/^(?:until|end|ends|endat|endtime|stop|stopat)$/, faultEnd],
   [/^(?:name|id|label|title|description|comment|note)$/, faultLabel],
   [/^peer$/, faultPeer],
+  [/^(?:loss|ratio|delay|latency)$/, otherLinkFault],
   [/^consistency$|^(?:serializ|lineariz)able$/, consistency],
   [/^(?:key)?distribution$|^zipf|^hotkeys$/, distribution],
   [/^(?:metrics|outputs?|report|format)$/, outputChoice],
@@ -198,6 +202,14 @@ function faultPeer({ path, data, known }: UnknownKey): Translation | undefined {
     hint: 'remove it: only egress-delay, packet-loss and cut-link can be limited to one peer',
     examples: [],
   };
+}
+
+/** `egress-delay` has no loss, and `packet-loss` has no delay. The similar keys of `network` would apply for the whole run. */
+function otherLinkFault({ path, data }: UnknownKey): Translation | undefined {
+  const isLoss = ['loss', 'ratio'].includes(bareKey(path));
+  if (valueAt(data, path.with(-1, 'action')) !== (isLoss ? 'egress-delay' : 'packet-loss')) return undefined;
+  const other = isLoss ? 'packet-loss and ratio' : 'egress-delay and delay';
+  return { hint: `remove it, and add a second fault for the same time, with action: ${other}`, examples: [] };
 }
 
 function outputChoice({ path }: UnknownKey): Translation | undefined {

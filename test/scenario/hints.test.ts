@@ -281,3 +281,17 @@ test.each([
   const errors = errorsOf({ name: 'a', workload: { kind: 'sequential', count: 1 }, faults });
   expect(errors.filter(isUnknownKey)).toMatchObject([{ hint: expect.stringContaining(hint) }]);
 });
+
+test.each([
+  [{ action: 'egress-delay', target: 'm1', delay: '80ms', loss: '3%' }, 'a second fault for the same time'],
+  [{ action: 'packet-loss', target: 'm1', ratio: '3%', delay: '80ms' }, 'action: egress-delay'],
+  [{ action: 'packet-loss', target: 'm1', loss: '3%' }, 'did you mean ratio?'],
+  [{ action: 'egress-delay', target: 'm1', latency: '80ms' }, 'did you mean delay?'],
+  [{ action: 'egress-delay', target: 'm1', to: 'm2' }, 'did you mean peer?'],
+  [{ action: 'restart-apiserver', target: 'apiserver1' }, 'as in apiserver: 1'],
+  [{ action: 'crash', target: 'apiserver1' }, 'action: restart-apiserver'],
+])('the error for the fault %j hints at %s', (fault, hint) => {
+  const faults = [{ at: '1s', ...fault }];
+  const errors = errorsOf({ name: 'a', workload: { kind: 'kubernetes' }, faults, stop: { after: '9s' } });
+  expect(errors).toMatchObject([{ hint: expect.stringContaining(hint) }]);
+});
