@@ -229,9 +229,9 @@ for (const { name: action, example, implied } of faults) {
           else if (seen.goal) expect(outcome).not.toBe('not-injected');
           else expect(outcome).toBe(seen.begun ? 'unfinished' : 'not-injected');
 
-          // A fault without a target is recorded under the first member.
-          const member = implied === undefined ? state.target : 'm1';
-          if (outcome === 'unfinished') expect(metrics[`operation_time_${action}_${member}`]?.isLowerBound).toBe(true);
+          // The metric of a fault without a target names no member.
+          const step = implied === undefined ? `${action}_${state.target}` : action;
+          if (outcome === 'unfinished') expect(metrics[`operation_time_${step}`]?.isLowerBound).toBe(true);
         },
       );
     });

@@ -1,3 +1,4 @@
+import { NO_TARGET } from '../../../model/faults/fault.ts';
 import { builtInFault } from '../../../scenario/built-ins.ts';
 import type { MeasuredRun, Meter } from './meter.ts';
 
@@ -11,10 +12,11 @@ export function operationTimes(run: MeasuredRun): Meter {
       const { nowUs } = run.cluster.simulator;
       for (const { index, member, startUs, finishedUs, outcome } of faultAttempts) {
         const fault = run.scenario.faults[index]!;
-        const isMomentary = builtInFault(fault)?.isMomentary;
+        const { isMomentary, implied } = builtInFault(fault) ?? {};
         if (!isMomentary || (finishedUs === undefined && outcome !== 'unfinished')) continue;
         const tookSec = ((finishedUs ?? nowUs) - startUs) / 1e6;
-        record(`operation_time_${fault.action}_${member}`, 's', tookSec, { isLowerBound: finishedUs === undefined });
+        const name = implied === NO_TARGET ? fault.action : `${fault.action}_${member}`;
+        record(`operation_time_${name}`, 's', tookSec, { isLowerBound: finishedUs === undefined });
       }
     },
   };

@@ -11,7 +11,7 @@ const withPods = (prefix = '/registry/pods/default/') => ({
   cluster: { leader: 'm1', prefill: { size: '100MB', keys: 1000, prefix } },
 });
 const KILL = { faults: [{ at: '1s', action: 'restart-apiserver', kill: true }] };
-const RESTART_TIME = 'operation_time_restart-apiserver_m1';
+const RESTART_TIME = 'operation_time_restart-apiserver';
 
 const seconds = (byteUs: number): number => (POD_BYTES * byteUs) / 1e6;
 const cpuSeconds = (byteUs: number): number => seconds(byteUs) * (1 + GARBAGE_SHARE);
