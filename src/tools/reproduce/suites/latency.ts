@@ -56,6 +56,8 @@ const UNEQUAL: Runs = {
   ...COMMON,
   set: {
     ...EMPTY_STORE,
+    // This removes the scenario's axis, which would replace the members' own delays.
+    [DELAY]: '0ms',
     'network.hosts.m1.egress.delay': '5ms',
     'network.hosts.m2.egress.delay': '20ms',
     'network.hosts.m3.egress.delay': '50ms',
