@@ -6,7 +6,6 @@
  * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
  */
 
-import { egressDelay } from '../../../model/faults/egress-delay.ts';
 import { Observations } from '../../../model/observations.ts';
 import { BackgroundTraffic } from '../../../run/background-traffic.ts';
 import { Cluster } from '../../../run/cluster.ts';
@@ -81,7 +80,7 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
   simulator.run(simulator.nowUs + BEFORE_SEC * 1e6);
   const leader = cluster.leader!;
   if (troubles.includes('delay')) {
-    for (const member of members) egressDelay.inject(cluster, member, { delayUs: DELAY_US, jitterUs: 0 });
+    for (const { name } of members) cluster.network.disturbEgress(name, { delayUs: DELAY_US });
   }
   if (troubles.includes('overload')) tool.start(leader.name, LOAD);
   isMeasuring = true;
