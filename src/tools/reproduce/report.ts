@@ -62,7 +62,7 @@ function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const sections = plain.map((section, i) => ({
     ...section,
     isFolded: i >= results.length,
-    ...(tables[i] && startUpAnswer(tables[i])),
+    ...(tables[i] && { ...startUpAnswer(tables[i]), remarks: '' }),
   }));
   return { title: `${results[0]!.swept!.name}: ${sections[0]!.answer}`, sections, content };
 }
