@@ -1,10 +1,11 @@
 # What does each kind of work cost a member? This is the machine on which measurements/costs/table.csv was measured.
+# It has speed 1.
 #
 #   etcdsim reproduce costs
 name: costs
 description: >
   Three members and their clients share two cores, and keep their data in memory. The suite adds one kind of work at a time, and
-  divides the members' CPU time by that of a small read.
+  compares the members' CPU time per operation.
 
 seed: 1
 
@@ -13,7 +14,7 @@ cluster:
   leader: m1
   disk: memory
   shared-cores: 2
-  cpu: { speed: 2.6 } # a small read takes as long as it did on that machine
+  cpu: { costs: { commit: 500us } } # in memory, as an execution trace shows
 
 network:
   base-latency: 10us # loopback

@@ -80,7 +80,8 @@ export const CLIENT = {
   ),
   'keepalive-timeout': positiveDuration('timeout for the response to a keepalive ping', { default: '20s' }),
   'call-cpu': cpuTime('CPU time of one call', { default: '42us' }),
-  'loop-cpu': cpuTime("CPU time of waking a connection's reader or writer", { default: '14us' }),
+  'event-cpu': cpuTime('CPU time of one watch response', { default: '14us' }),
+  'loop-cpu': cpuTime("CPU time of waking a connection's reader or writer", { default: '16us' }),
   'byte-cpu': cpuTime('CPU time of each byte received', { default: '0us' }),
   // With a one-way delay D, recorded dials take 2 D + 1.8 ms, and an apiserver's three subconnections become ready 0.6 ms (at 30 ms) to
   // 1.9 ms (at 0 ms, when it has more to do) apart (init-trace-*).

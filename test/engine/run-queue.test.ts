@@ -17,7 +17,7 @@ function work() {
     }
     return done;
   };
-  return { queue, add, addNext, doAll };
+  return { queue, add, addNext, doAll, note };
 }
 
 describe('a run queue', () => {
@@ -35,6 +35,38 @@ describe('a run queue', () => {
     long.ranUs = 10_000;
     expect([queue.putBack(long), queue.putBack(interrupted)]).toEqual([false, false]);
     expect(doAll()).toEqual(['interrupted', 'c', 'long', 'idle']);
+  });
+
+  test('lets short work overtake bulk work, but only for one time slice', () => {
+    const { queue, add, doAll, note } = work();
+    queue.pushBulk(queue.task(10, note, 'bulk'));
+    for (const name of ['a', 'b', 'c']) add(name, 6000);
+    expect(doAll()).toEqual(['a', 'b', 'bulk', 'c', 'idle']);
+  });
+
+  test.each([
+    { bulkTasks: 5, waitsFor: 5 },
+    { bulkTasks: 100, waitsFor: 61 },
+  ])('runs work from the network after $waitsFor of $bulkTasks bulk tasks', ({ bulkTasks, waitsFor }) => {
+    const { queue, doAll, note } = work();
+    for (let i = 0; i < bulkTasks; i++) queue.pushBulk(queue.task(10, note, 'bulk'));
+    queue.pushFromNetwork(queue.task(10, note, 'message'));
+    expect(doAll().indexOf('message')).toBe(waitsFor);
+  });
+
+  test('continues a task that has used up its time slice, although bulk work never ends', () => {
+    const { queue, add, note } = work();
+    add('long', 20_000);
+    const long = queue.take()!;
+    long.ranUs = 10_000;
+    queue.putBack(long);
+    const addBulk = (): void => queue.pushBulk(queue.task(10, note, 'bulk'));
+    addBulk();
+    const turns = Array.from({ length: 70 }, () => {
+      addBulk();
+      return queue.take();
+    });
+    expect(turns).toContain(long);
   });
 
   test('holds even finished tasks while paused, and discards tasks when killed', () => {

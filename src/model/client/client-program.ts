@@ -15,7 +15,7 @@ import { EtcdClient } from './etcd-client.ts';
 import type { ClientPublishers } from './events.ts';
 import type { DialTimer, PickableSubconnection, PickerPolicy, PolicyEnv, ReadySubconnections } from './policy.ts';
 import { PolicyClock } from './policy-clock.ts';
-import { callCpuWithProxyUs, LocalProxy, UPSTREAM_SETTINGS } from './proxy.ts';
+import { cpuWithProxy, LocalProxy, UPSTREAM_SETTINGS } from './proxy.ts';
 import { NEXT_DIAL_US } from './release.ts';
 import { SetUpWatch } from './set-up-watch.ts';
 import { Subconnection, TCP_ROUND_TRIPS } from './subconnection.ts';
@@ -109,7 +109,7 @@ export class ClientProgram {
     const name = `${this.name}/${clientName}`;
     if (hasProxy && balancer === this.parts.config.balancer) {
       this.proxy ??= this.newProxy();
-      const proxied = { ...config, callCpuUs: callCpuWithProxyUs(config) };
+      const proxied = { ...config, ...cpuWithProxy(config) };
       return new EtcdClient({ name, simulator, program, channel: this.proxy.accept(), config: proxied, publish });
     }
     const channel = this.newChannel(name, { ...config, balancer }, { isProxy: false });

@@ -71,7 +71,7 @@ export class EtcdClient {
     this.name = name;
     this.parts = parts;
     this.backoff = simulator.streams.stream(`client/${name}/backoff`);
-    const stream = { simulator, program, channel, eventCpuUs: config.callCpuUs };
+    const stream = { simulator, program, channel, eventCpuUs: config.eventCpuUs };
     this.watches = new WatchStream({ ...stream, requiresLeader: false });
     this.requireLeaderWatches = new WatchStream({ ...stream, requiresLeader: true });
   }

@@ -36,13 +36,14 @@ export const UPSTREAM_SETTINGS = {
 } as const satisfies Partial<ClientConfig>;
 
 /**
- * The CPU time of one call or watch event for a client and the proxy together.
+ * The CPU time of one call, and of one watch response, for a client and the proxy together.
  *
  * Model: the proxy handles each call twice, once as a gRPC server and once as a gRPC client. Each of these steps is assumed to take
  * as much CPU time as a client's call, including its two wake-ups. All of this time is spent when the response arrives.
  */
-export function callCpuWithProxyUs({ callCpuUs, loopCpuUs }: ClientConfig): number {
-  return callCpuUs + 2 * (callCpuUs + 2 * loopCpuUs);
+export function cpuWithProxy(config: ClientConfig): Pick<ClientConfig, 'callCpuUs' | 'eventCpuUs'> {
+  const withProxyUs = (ownUs: number): number => ownUs + 2 * (ownUs + 2 * config.loopCpuUs);
+  return { callCpuUs: withProxyUs(config.callCpuUs), eventCpuUs: withProxyUs(config.eventCpuUs) };
 }
 
 interface ProxyParts {

@@ -15,7 +15,7 @@ import {
   serverFrameBytes,
   type WatchResponse,
 } from '../api/index.ts';
-import type { ConnectionEnd } from '../network/index.ts';
+import { type ConnectionEnd, FlowControlPings } from '../network/index.ts';
 import type { ClientConfig } from './config.ts';
 import type { StreamSelection } from './policy.ts';
 
@@ -56,9 +56,12 @@ export class Transport {
   private readonly env: TransportEnv;
   private readonly owner: TransportOwner;
   private readonly writer: BatchWriter<ClientFrame>;
+  private readonly pings: FlowControlPings;
   private readonly arrived = new Fifo<ServerFrame>();
   /** CPU time still needed for the bytes of the frames in `arrived`, µs. */
   private unreadUs = 0;
+  /** How many frames of `arrived` the reader's current turn pays for. */
+  private paidFrames = 0;
   /** The callbacks of the unary calls in flight, by id. */
   private readonly calls = new ByNumber<(outcome: Outcome) => void>();
   private readonly streams = new Map<number, OpenStream>();
@@ -74,6 +77,12 @@ export class Transport {
     this.owner = owner;
     const write = (frame: ClientFrame, bytes: number): void => void end.send(frame, bytes);
     this.writer = new BatchWriter(env.program, { wakeUs: env.config.loopCpuUs, write });
+    this.pings = new FlowControlPings({
+      simulator: env.simulator,
+      program: env.program,
+      end,
+      loopUs: env.config.loopCpuUs,
+    });
     end.onMessage = (frame) => this.arrive(frame);
     end.onClose = () => this.close();
   }
@@ -145,6 +154,7 @@ export class Transport {
   }
 
   private send(frame: ClientFrame): void {
+    this.pings.dataWritten();
     this.writer.push(frame, clientFrameBytes(frame), 0);
   }
 
@@ -181,18 +191,26 @@ export class Transport {
     if (this.arrived.length > 1) return;
     const costUs = loopCpuUs + this.unreadUs;
     this.unreadUs = 0;
+    this.paidFrames = 1;
     program.run(costUs, this.readAll, undefined);
   }
 
   private readonly readAll = (): void => {
-    const { unreadUs } = this;
+    const { unreadUs, arrived } = this;
+    // Frames that have arrived in the meantime are read too, unless their bytes need CPU time.
+    const count = unreadUs > 0 ? this.paidFrames : arrived.length;
     if (unreadUs > 0) {
-      // More frames have arrived in the meantime, and their bytes need CPU time as well.
       this.unreadUs = 0;
+      this.paidFrames = arrived.length - count;
       this.env.program.run(unreadUs, this.readAll, undefined);
-      return;
     }
-    for (let left = this.arrived.length; left > 0; left--) this.receive(this.arrived.shift()!);
+    let hasData = false;
+    for (let left = count; left > 0; left--) {
+      const frame = arrived.shift()!;
+      hasData ||= frame.kind !== 'pong';
+      this.receive(frame);
+    }
+    if (hasData) this.pings.dataRead();
   };
 
   private receive(frame: ServerFrame): void {

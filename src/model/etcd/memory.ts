@@ -32,6 +32,13 @@ interface MemoryParts extends Pick<ProcessContext, 'simulator' | 'config' | 'met
   readonly exhausted: (limitBytes: number) => void;
 }
 
+interface HeldRead {
+  /** By how much the read has raised the recent peak. The kernel has to supply this memory, which takes CPU time. */
+  readonly freshBytes: number;
+  /** Call this when the response is encoded. */
+  release(): void;
+}
+
 /** A connection with responses that its client has not received yet. */
 interface Sender {
   readonly unsentBytes: number;
@@ -69,15 +76,19 @@ export class Memory {
     return this.look();
   }
 
-  /** A read has begun, of which one chunk is in memory at a time. @returns a function to call when the response is encoded */
-  read(outcome: Outcome, { bytes, chunks }: { readonly bytes: number; readonly chunks: number }): () => void {
+  /** A read has begun, of which one chunk is in memory at a time. */
+  read(outcome: Outcome, { bytes, chunks }: { readonly bytes: number; readonly chunks: number }): HeldRead {
     const keys = outcome.kind === 'range' ? outcome.kvs.length : 0;
     const heldBytes = Math.round((bytes + READ_KEY_BYTES * keys) / chunks);
+    const peakBytes = this.responsePeakBytes;
     this.readingBytes += heldBytes;
     this.look();
-    return () => {
-      this.look(Math.round(bytes / chunks));
-      this.readingBytes -= heldBytes;
+    return {
+      freshBytes: Math.min(Math.max(this.responsePeakBytes - peakBytes, 0), heldBytes),
+      release: () => {
+        this.look(Math.round(bytes / chunks));
+        this.readingBytes -= heldBytes;
+      },
     };
   }
 

@@ -18,9 +18,11 @@ export interface TlsCosts {
   readonly wakeUs: number;
   /** Each byte that is sent. */
   readonly byteUs: number;
+  /** Whether the member sends gRPC's flow-control pings. Go's HTTP server, which serves TLS, only answers them. */
+  readonly sendsPings: boolean;
 }
 
-const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, messageUs: 0, wakeUs: 0, byteUs: 0 };
+const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, messageUs: 0, wakeUs: 0, byteUs: 0, sendsPings: true };
 
 /**
  * With TLS, clients talk to the HTTP server of Go's library, which hands each call over to gRPC and back. Headers, data and
@@ -31,9 +33,16 @@ const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, messageUs: 0, wakeUs: 0, byt
  */
 export function tlsCosts({ tls, cpu }: MemberConfig, peer: 'clients' | 'members'): TlsCosts {
   if (tls === undefined || tls[peer] === 0) return NONE;
-  const { handshakeUs, tlsCallUs, tlsMessageUs, tlsByteUs, loopUs } = cpu;
+  const { handshakeUs, tlsCallUs, tlsMessageUs, tlsByteUs, connectionUs } = cpu;
   if (peer === 'members') return { ...NONE, handshakeUs };
-  return { handshakeUs, callUs: tlsCallUs, messageUs: tlsMessageUs, wakeUs: 2 * loopUs, byteUs: tlsByteUs };
+  return {
+    handshakeUs,
+    callUs: tlsCallUs,
+    messageUs: tlsMessageUs,
+    wakeUs: 2 * connectionUs,
+    byteUs: tlsByteUs,
+    sendsPings: false,
+  };
 }
 
 /** Whether the member rejects new TLS connections, because a fault has set its clock so that certificates seem invalid. */

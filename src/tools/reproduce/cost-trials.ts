@@ -67,10 +67,11 @@ class Trial {
     return members.map(({ cpuBusyUs }, i) => cpuBusyUs - before[i]!);
   }
 
-  /** Writes the keys and grants the leases that the work needs, and starts its callers. */
+  /** Connects the clients, writes the keys and grants the leases that the work needs, and starts its callers. */
   start(): void {
     const { operation, keys, callers } = this.work;
     this.prepare(1, () => ({ ...this.put(0), key: QUIET_KEY }));
+    this.prepare(this.clients.length, () => ({ kind: 'status' }));
     this.prepare(keys, (n) => this.put(n));
     const ttlSec = operation === 'renew' ? TTL_SEC : 600;
     if (operation.startsWith('renew')) this.prepare(callers, (n) => ({ kind: 'lease-grant', leaseId: n + 1, ttlSec }));
@@ -86,7 +87,7 @@ class Trial {
   private prepare(count: number, requestOf: (n: number) => Request): void {
     let left = count;
     const send = (n: number): void =>
-      this.clients[0]!.request(requestOf(n), () => {
+      this.clients[n % this.clients.length]!.request(requestOf(n), () => {
         left--;
         if (n + 50 < count) send(n + 50);
       });

@@ -83,7 +83,7 @@ test("a commit index that waits behind the leader's slow WAL write shows that wr
 
 test('a write that waits for a busy CPU does not show a disk at work', () => {
   const { recording } = recorded(WRITES, {
-    cluster: '{ leader: m1, disk: memory, cpu: { cores: 1 }, prefill: { size: 20MB, keys: 2000 } }',
+    cluster: '{ leader: m1, disk: memory, cpu: { cores: 1, speed: 0.4 }, prefill: { size: 20MB, keys: 2000 } }',
     faults: '[{ at: 1s, action: overload, target: m1, for: 1s }]',
     'workload.count': '40',
   });

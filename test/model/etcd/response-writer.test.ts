@@ -59,7 +59,7 @@ test('a member does not send the responses to lists that timed out while it was 
 test('watch events that need a whole core do not hold up the responses on their connection', () => {
   const streams = {
     writes: { operation: 'put', prefix: '/w/', keys: 10, rate: '100/s', to: 'm1', client: 'app' },
-    watchers: { operation: 'watch', prefix: '/w/', callers: 200, to: 'm1', client: 'app' },
+    watchers: { operation: 'watch', prefix: '/w/', callers: 400, to: 'm1', client: 'app' },
   };
   const cluster = { leader: 'm1', disk: 'ssd', tls: '1.3', cpu: { cores: 8 } };
   const scenario = { name: 'events', cluster, workload: { kind: 'mixed', streams }, stop: { after: '1s' } };

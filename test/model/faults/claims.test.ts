@@ -92,9 +92,10 @@ const CLAIMS: Record<string, Record<string, () => void>> = {
   'failing-disk': { 'ends the process, which restarts from its disk': () => expectDownAndBack('failing-disk') },
   'cpu-limit': {
     'holds the member to its quota, and only while it lasts'() {
-      const busy = { workload: '{ kind: closed-loop, operations: sget, clients: 6 }', 'cluster.cpu.speed': '0.02' };
+      const busy = { workload: '{ kind: closed-loop, operations: sget, clients: 3 }', 'cluster.cpu.speed': '0.02' };
       const limit = 'action: cpu-limit, target: m2, cores: 0.5';
       expect(run(`{ at: 0s, ${limit} }`, busy).value('cpu_m2')).toEqual(near(8 * 0.5, 0.1));
+      expect(run('', busy).value('saturated_time')).toBe(0);
       expect(run(`{ at: 2s, ${limit}, for: 4s }`, busy).value('saturated_time')).toEqual(near(4, 1));
     },
     'has no effect at the size of the machine, which a warning says'() {

@@ -17,8 +17,11 @@ const LATE_CRASH = '{ at: 30s, action: crash, target: leader, for: 3s }';
 const LASTING_LOSS = '{ at: 5s, action: packet-loss, target: m1, ratio: 0.5% }';
 
 function metricsOf(faults: readonly string[], settings: Record<string, string> = {}) {
-  const { metrics } = runScenario(resolved(PLAN, { faults: `[${faults.join()}]`, ...settings }), OPTIONS).result;
-  return { recovery: metrics['recovery']!, noWrites: metrics['no_writes']! };
+  const scenario = resolved(PLAN, { faults: `[${faults.join()}]`, ...settings });
+  const { result, history, startUs } = runScenario(scenario, { ...OPTIONS, history: true });
+  const retransmitted = history!.findLast(({ invokedUs, returnedUs }) => returnedUs! - invokedUs > 25_000);
+  const lastSlowSec = ((retransmitted?.invokedUs ?? Number.NaN) - startUs) / 1e6;
+  return { recovery: result.metrics['recovery']!, noWrites: result.metrics['no_writes']!, lastSlowSec };
 }
 
 test.each([
@@ -94,8 +97,9 @@ test.each([
 ])('a compaction %s does not cut the episode of packet loss that ends', (_, steps) => {
   const loss = '{ at: 5s, action: packet-loss, target: m1, ratio: 0.5%, for: 45s }';
   for (const seed of ['1', '2', '3']) {
-    const { recovery } = metricsOf([loss, ...steps], { seed, 'workload.rate': '20/s' });
-    expect(recovery.value, `seed ${seed}`).toBeGreaterThan(25);
+    const { recovery, lastSlowSec } = metricsOf([loss, ...steps], { seed, 'workload.rate': '20/s' });
+    expect(lastSlowSec, `seed ${seed}`).toBeGreaterThan(15);
+    expect(recovery.value, `seed ${seed}`).toBeGreaterThan(lastSlowSec - 5);
   }
 });
 

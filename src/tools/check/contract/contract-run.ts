@@ -65,6 +65,7 @@ const CLIENT: Omit<ClientConfig, 'balancer'> = {
   retry: { attempts: 100, backoffUs: 25_000, jitterRatio: 0.1 },
   loopCpuUs: 0,
   callCpuUs: 0,
+  eventCpuUs: 0,
   connectCpu: { kind: 'constant', valueUs: 200 },
   dialTimeoutUs: 20_000_000,
   keepaliveTimeUs: 10_000_000,
