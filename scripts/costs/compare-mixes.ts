@@ -1,122 +1,128 @@
 /*
- * Compares the simulator with real members that each have a CPU quota, under the drawn loads of mixes.ts:
+ * Compares the simulator with real members under load. N numbers the draw, which is stored in measurements/costs/draw-N.json.
  *
- *     node scripts/costs/compare-mixes.ts speed ETCD      fits the machine's speed to one further mix
- *     node scripts/costs/compare-mixes.ts predict SEED    draws the mixes and simulates them
- *     node scripts/costs/compare-mixes.ts measure ETCD    runs them on real members, and resumes if it is interrupted
+ *     node scripts/costs/compare-mixes.ts speed N ETCD      fits the machine's speed to three light mixes; 1 minute
+ *     node scripts/costs/compare-mixes.ts predict N SEED    draws twelve mixes, and simulates them and the other trials
+ *     node scripts/costs/compare-mixes.ts measure N ETCD    runs all on real members; 17 minutes, and resumes if interrupted
+ *     node scripts/costs/compare-mixes.ts score N           prints how well the two sides agree
  *
- * It needs Go and root. Each step adds to measurements/costs/mixes.json. The last one prints how often the two sides agree.
+ * The real trials need Go, root and an idle machine. Commit the predictions before you measure.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { median } from 'd3-array';
-import { parseScenario, runScenario } from '../../src/index.ts';
-import { type TrialOutcome, trialsWith } from './cpu-trial.ts';
-import {
-  BALANCERS,
-  type Balancer,
-  CALIBRATION_MIX,
-  drawMixes,
-  LENGTH_SEC,
-  type Mix,
-  SET_UP_SEC,
-  scenarioOf,
-  trialOf,
-} from './mixes.ts';
+import { LOADS, measureCapacity, simulateCapacity } from './capacity.ts';
+import { trialsWith } from './cpu-trial.ts';
+import { drawMixes, geometricMean, hasDraw, readDraw, storeDraw } from './draws.ts';
+import { BALANCERS, type Mix, measureMix, rounded, simulateMix, WRITES_ALONE } from './mixes.ts';
+import { joined, scoreLines } from './score-draw.ts';
+import { measureGain, simulateGain, WRITERS } from './writers.ts';
 
-const FILE = join(import.meta.dirname, '../../measurements/costs/mixes.json');
+const TRIALS = 2;
+const PAIRS_OF_WRITERS = 5;
+const LOAD_NAMES = Object.keys(LOADS) as (keyof typeof LOADS)[];
 
-/** The simulated time of a small read at speed 1, in the scenario `reproduce/costs`. */
-const SMALL_READ_US = 171;
-/** A balancer wins if the other one's median write takes this many times as long. Anything closer is a tie. */
-const WINNING_FACTOR = 1.5;
-const CPU_TOLERANCE = 0.2;
+const CALIBRATION_MIXES: readonly Mix[] = [
+  { ...WRITES_ALONE, name: 'lists', listsPerSec: 20, listedKeys: 200 },
+  { ...WRITES_ALONE, name: 'watchers', watchers: 240, connections: 30 },
+  {
+    ...WRITES_ALONE,
+    name: 'both',
+    delayMs: 5,
+    listsPerSec: 10,
+    listedKeys: 200,
+    watchers: 60,
+    leases: 300,
+    connections: 30,
+  },
+];
 
-interface Outcome {
-  readonly writeMedianMs: number;
-  readonly leaderCores: number;
-}
-type Outcomes = Record<Balancer, Outcome>;
-
-interface Comparison {
-  /** As in `cluster.cpu.speed`. */
-  readonly speed: number;
-  seed?: string;
-  mixes?: (Mix & { readonly predicted: Outcomes; measured?: Outcomes })[];
-}
-
-const read = (): Comparison => JSON.parse(readFileSync(FILE, 'utf8'));
-const store = (comparison: Comparison): void => writeFileSync(FILE, `${JSON.stringify(comparison, null, 2)}\n`);
-const rounded = (value: number): number => Number(value.toPrecision(3));
-
-function byBalancer(outcomeOf: (balancer: Balancer) => Outcome): Outcomes {
-  return { 'round-robin': outcomeOf('round-robin'), 'pick-leader': outcomeOf('pick-leader') };
-}
-
-function simulated(mix: Mix, balancer: Balancer, speed: number): Outcome {
-  const scenario = parseScenario(JSON.stringify(scenarioOf(mix, balancer, speed)));
-  const { metrics } = runScenario(scenario).result;
-  const setUp = runScenario(scenario, { set: { 'stop.after': `${SET_UP_SEC}s` } }).result.metrics;
-  const leaderCores = (metrics['cpu_m1']!.value - setUp['cpu_m1']!.value) / LENGTH_SEC;
-  return { writeMedianMs: rounded(metrics['latency_writes_median']!.value), leaderCores: rounded(leaderCores) };
-}
-
-function measuredIn({ streams, cpuUs, seconds }: TrialOutcome): Outcome {
-  return { writeMedianMs: rounded(streams[0]!.medianMs), leaderCores: rounded(cpuUs[0] / 1e6 / seconds) };
-}
-
-/** Finds the speed at which the simulated leader needs as much CPU time for `CALIBRATION_MIX` as the real one. */
-function fitSpeed(etcd: string): void {
-  const runTrial = trialsWith(etcd);
-  const trials = [1, 2, 3].map(() => measuredIn(runTrial(trialOf(CALIBRATION_MIX, 'pick-leader'))));
-  const realCores = median(trials, ({ leaderCores }) => leaderCores)!;
-  // CPU time is almost inversely proportional to the speed.
-  let speed = 4;
-  for (let step = 0; step < 4; step++)
-    speed *= simulated(CALIBRATION_MIX, 'pick-leader', speed).leaderCores / realCores;
-  store({ speed: rounded(speed) });
-}
-
-function predict(seed: string): void {
-  const { speed } = read();
-  const mixes = drawMixes(seed, SMALL_READ_US / speed).map((mix) => ({
-    ...mix,
-    predicted: byBalancer((balancer) => simulated(mix, balancer, speed)),
-  }));
-  store({ speed, seed, mixes });
-}
-
-function winnerOf(outcomes: Outcomes): Balancer | 'tie' {
-  const ratio = outcomes['pick-leader'].writeMedianMs / outcomes['round-robin'].writeMedianMs;
-  if (ratio >= WINNING_FACTOR) return 'round-robin';
-  return ratio <= 1 / WINNING_FACTOR ? 'pick-leader' : 'tie';
-}
-
-function measure(etcd: string): void {
-  const comparison = read();
-  const runTrial = trialsWith(etcd);
-  const agreements = { winner: 0, leaderCpu: 0 };
-  for (const mix of comparison.mixes!) {
-    mix.measured ??= byBalancer((balancer) => measuredIn(runTrial(trialOf(mix, balancer))));
-    store(comparison);
-
-    const { predicted, measured } = mix;
-    const errors = BALANCERS.map((balancer) => predicted[balancer].leaderCores / measured[balancer].leaderCores - 1);
-    if (winnerOf(predicted) === winnerOf(measured)) agreements.winner++;
-    if (errors.every((error) => Math.abs(error) <= CPU_TOLERANCE)) agreements.leaderCpu++;
-    const errorsText = errors.map((error) => `${Math.round(100 * error)} %`).join(' and ');
-    console.log(
-      `${mix.name}: predicted ${winnerOf(predicted)}, measured ${winnerOf(measured)}; CPU off by ${errorsText}`,
-    );
-  }
-  console.log(`The winner agrees in ${agreements.winner} mixes, and the leader's CPU time in ${agreements.leaderCpu}.`);
-}
-
-const STEPS: Readonly<Record<string, (argument: string) => void>> = { speed: fitSpeed, predict, measure };
-const [step = '', argument] = process.argv.slice(2);
-if (STEPS[step] === undefined || argument === undefined) {
-  console.error('usage: compare-mixes.ts speed ETCD | predict SEED | measure ETCD');
+function refuse(reason: string): never {
+  console.error(`error: ${reason}`);
   process.exit(2);
 }
-STEPS[step](argument);
+
+/** Finds the speed at which the simulated leader needs as much CPU time as the real one, on average over the calibration mixes. */
+function fitSpeed(name: string, etcd: string): void {
+  if (hasDraw(name)) refuse(`draw ${name} exists; take another number`);
+  const runTrial = trialsWith(etcd);
+  const calibration = CALIBRATION_MIXES.map((mix) => ({
+    ...mix,
+    measured: Array.from({ length: TRIALS }, () => measureMix(runTrial, mix, 'pick-leader')),
+    afterwards: [],
+  }));
+  // CPU time is almost inversely proportional to the speed.
+  let speed = 2;
+  for (let step = 0; step < 4; step++) {
+    speed *= geometricMean(
+      calibration.map(
+        (mix) => simulateMix(mix, 'pick-leader', { speed }).leaderCores / joined(mix.measured).leaderCores,
+      ),
+    );
+  }
+  storeDraw(name, { speed: rounded(speed), calibration });
+}
+
+function predict(name: string, seed: string): void {
+  const draw = readDraw(name);
+  const { speed } = draw;
+  if (draw.mixes !== undefined) refuse(`draw ${name} already has its predictions`);
+  const mixes = drawMixes(seed, speed).map((mix) => ({
+    ...mix,
+    predicted: {
+      'round-robin': simulateMix(mix, 'round-robin', { speed }),
+      'pick-leader': simulateMix(mix, 'pick-leader', { speed }),
+    },
+    measured: { 'round-robin': [], 'pick-leader': [] },
+  }));
+  const capacities = LOAD_NAMES.map((load) => [load, { predicted: simulateCapacity(load, speed), measured: [] }]);
+  const gains = WRITERS.map((writers) => [writers, { predicted: simulateGain(writers, speed), measured: [] }]);
+  storeDraw(name, {
+    ...draw,
+    seed,
+    mixes,
+    capacities: Object.fromEntries(capacities),
+    gains: Object.fromEntries(gains),
+  });
+}
+
+function measure(name: string, etcd: string): void {
+  const draw = readDraw(name);
+  const runTrial = trialsWith(etcd);
+  const fillUpTo = <T>(count: number, outcomes: T[], what: string, trial: () => T): void => {
+    while (outcomes.length < count) {
+      console.error(`${what}, trial ${outcomes.length + 1}`);
+      outcomes.push(trial());
+      storeDraw(name, draw);
+    }
+  };
+  // The trials of a cell are far apart, since the machine's speed drifts.
+  for (let count = 1; count <= TRIALS; count++) {
+    for (const mix of draw.mixes!) {
+      for (const balancer of BALANCERS)
+        fillUpTo(count, mix.measured[balancer], `${mix.name}, ${balancer}`, () => measureMix(runTrial, mix, balancer));
+    }
+    for (const load of LOAD_NAMES)
+      fillUpTo(count, draw.capacities![load]!.measured, load, () => measureCapacity(runTrial, load, draw.speed));
+  }
+  for (const writers of WRITERS) {
+    const { measured } = draw.gains![writers]!;
+    fillUpTo(PAIRS_OF_WRITERS, measured, `${writers} writers`, () => measureGain(runTrial, writers));
+  }
+  for (const mix of draw.calibration!)
+    fillUpTo(1, mix.afterwards, mix.name, () => measureMix(runTrial, mix, 'pick-leader'));
+  score(name);
+}
+
+const score = (name: string): void => console.log(scoreLines(readDraw(name)).join('\n'));
+
+const STEPS: Readonly<Record<string, (name: string, argument: string) => void>> = {
+  speed: fitSpeed,
+  predict,
+  measure,
+  score,
+};
+const [step = '', ...operands] = process.argv.slice(2);
+if (STEPS[step]?.length !== operands.length) {
+  console.error('usage: compare-mixes.ts speed N ETCD | predict N SEED | measure N ETCD | score N');
+  process.exit(2);
+}
+STEPS[step]!(operands[0]!, operands[1]!);

@@ -20,22 +20,29 @@ export interface TrialStream {
 export interface Trial {
   readonly tls?: boolean;
   readonly cores?: number;
+  readonly delayMs?: number;
   readonly lengthMs: number;
   readonly streams: readonly TrialStream[];
 }
 
+type ByProcess = readonly [leader: number, follower: number, otherFollower: number, client: number];
+
 export interface TrialOutcome {
   readonly version: string;
   readonly seconds: number;
-  readonly cpuUs: readonly [leader: number, follower: number, otherFollower: number];
+  readonly cpuUs: ByProcess;
+  /** System calls. */
+  readonly writes: ByProcess;
   readonly streams: readonly { readonly count: number; readonly failures: number; readonly medianMs: number }[];
 }
+
+export type RunTrial = (trial: Trial) => TrialOutcome;
 
 const DRIVER = join(import.meta.dirname, '../../driver');
 const DEADLINE_MS = 600_000;
 
 /** Builds the Go program, and returns a function that runs one trial with this etcd binary. */
-export function trialsWith(etcd: string): (trial: Trial) => TrialOutcome {
+export function trialsWith(etcd: string): RunTrial {
   const folder = mkdtempSync(join(tmpdir(), 'cpu-trial-'));
   process.once('exit', () => rmSync(folder, { recursive: true }));
   const program = join(folder, 'cpu-trial');

@@ -15,7 +15,7 @@ export interface Work {
 const SIZES = [256, 10_000, 100_000];
 const MEMBERS = ['leader', 'follower'] as const;
 
-/** The unit of the table. */
+/** This work is measured throughout each repetition, to tell how fast the machine is at that time. */
 export const SMALL_READ: Work = {
   operation: 'serializable-get',
   to: 'leader',
@@ -63,6 +63,21 @@ function workWith(tls: Work['tls']): Work[] {
   return kinds;
 }
 
+/** The same small calls and events, spread over more and more connections. */
+function workByConnections(): Work[] {
+  const watch = { operation: 'watch', to: 'follower', keys: 10, callers: 100, writesPerSec: 30 } as const;
+  return [
+    ...['serializable-get', 'get', 'put'].flatMap((operation) => [
+      work({ operation, connections: 10 }),
+      work({ operation, connections: 50 }),
+      work({ operation, connections: 50, tls: 'on' }),
+    ]),
+    ...[1, 30, 100].map((connections) => work({ ...watch, connections })),
+    work({ ...watch, connections: 100, valueBytes: 10_000 }),
+    work({ ...watch, connections: 100, tls: 'on' }),
+  ];
+}
+
 /** A resumed watch gets one small response, so TLS makes no difference to it. */
 const RESUMED = { operation: 'resume', to: 'follower', callers: 1 } as const;
 
@@ -72,7 +87,5 @@ export const KINDS_OF_WORK: readonly Work[] = [
   work({ ...RESUMED, keys: 10_000, valueBytes: 256 }),
   work({ ...RESUMED, keys: 3000, valueBytes: 10_000 }),
   work({ ...RESUMED, keys: 300, valueBytes: 100_000 }),
+  ...workByConnections(),
 ];
-
-/** One of every three neighbours is held out from the fit. Its place rotates, so that each size gets its share. */
-export const isHeldOut = (index: number): boolean => (index + Math.floor(index / 3)) % 3 === 2;

@@ -2,7 +2,11 @@
  * node scripts/costs/measure-table.ts ETCD [REPETITIONS]: measures what each kind of work costs real members, and writes
  * measurements/costs/table.csv. Run it on an idle Linux machine that has Go. A repetition takes about three minutes.
  *
- * Each trial is added to trials.csv as soon as it ends, so an interrupted measurement resumes. Delete that file to start again.
+ * Each trial is added to trials.csv as soon as it ends, and only work with too few trials is measured. So an interrupted measurement
+ * resumes, and a new kind of work needs only its own trials. Delete that file to start again.
+ *
+ * A virtual machine's speed drifts, by a factor of two between days. So each repetition also measures a small read, and its times are
+ * scaled to the speed at which that read takes `SMALL_READ_US`.
  */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -10,8 +14,8 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { stringify } from 'csv-stringify/sync';
 import { median } from 'd3-array';
-import { type Trial, trialsWith } from './cpu-trial.ts';
-import { isHeldOut, KINDS_OF_WORK, SMALL_READ, type Work } from './kinds-of-work.ts';
+import { type Trial, type TrialOutcome, trialsWith } from './cpu-trial.ts';
+import { KINDS_OF_WORK, SMALL_READ, type Work } from './kinds-of-work.ts';
 
 const FOLDER = join(import.meta.dirname, '../../measurements/costs');
 const TRIALS = join(FOLDER, 'trials.csv');
@@ -24,14 +28,19 @@ interface Measured extends Work, Record<Member, number> {
   readonly etcd: string;
   readonly seconds: number;
   readonly count: number;
+  /** How often the client wrote to a connection. Empty if that was not counted. */
+  readonly clientWrites: number | '';
 }
 
+/** The median of the first five repetitions. It defines the machine whose times the table gives. */
+const SMALL_READ_US = 65.5;
+
 const IDLE: Work = { ...SMALL_READ, operation: 'idle', valueBytes: 0, keys: 0, callers: 0, connections: 0 };
-/** The small read is measured again after this many other trials, since a machine's speed drifts. */
-const TRIALS_PER_SMALL_READ = 15;
-const REPETITION = [IDLE, ...KINDS_OF_WORK.slice(1)].flatMap((work, index) =>
-  index % TRIALS_PER_SMALL_READ === 0 ? [SMALL_READ, work] : [work],
-);
+/** The small read is measured again after this many other trials. */
+const TRIALS_PER_SMALL_READ = 5;
+
+const trialsOf = (trials: readonly Measured[], work: Work): Measured[] =>
+  trials.filter((trial) => Object.entries(work).every(([column, value]) => trial[column as keyof Work] === value));
 
 function trialOf(work: Work): Trial {
   const { operation, keys, valueBytes, writesPerSec } = work;
@@ -48,55 +57,63 @@ function trialOf(work: Work): Trial {
 function measure(etcd: string, repetitions: number): Measured[] {
   const trials: Measured[] = existsSync(TRIALS) ? parse(readFileSync(TRIALS), { columns: true, cast: true }) : [];
   const runTrial = trialsWith(etcd);
-  const total = repetitions * REPETITION.length;
-  while (trials.length < total) {
-    const work = REPETITION[trials.length % REPETITION.length]!;
-    console.error(`${trials.length + 1} of ${total}: ${Object.values(work).join(' ')}`);
-    const { version, seconds, cpuUs, streams } = runTrial(trialOf(work));
-    if (streams?.some(({ failures }) => failures > 0)) throw new Error('a call has failed: is the machine idle?');
-    trials.push({
-      ...work,
-      repetition: Math.floor(trials.length / REPETITION.length) + 1,
-      etcd: version,
-      seconds: Number(seconds.toFixed(3)),
-      count: streams?.[0]?.count ?? 0,
-      leader: Math.round(cpuUs[0]),
-      follower: Math.round(cpuUs[1]),
-      other: Math.round(cpuUs[2]),
-    });
-    writeFileSync(TRIALS, stringify(trials, { header: true }));
+  const lacking = (): Work[] => KINDS_OF_WORK.filter((work) => trialsOf(trials, work).length < repetitions);
+  while (lacking().length > 0) {
+    const repetition = (trials.at(-1)?.repetition ?? 0) + 1;
+    const kinds = [IDLE, ...lacking()].flatMap((work, index) =>
+      index % TRIALS_PER_SMALL_READ === 0 ? [SMALL_READ, work] : [work],
+    );
+    for (const [index, work] of kinds.entries()) {
+      console.error(`repetition ${repetition}, ${index + 1} of ${kinds.length}: ${Object.values(work).join(' ')}`);
+      trials.push(measured(work, repetition, runTrial(trialOf(work))));
+      writeFileSync(TRIALS, stringify(trials, { header: true, columns: Object.keys(trials.at(-1)!) }));
+    }
   }
   return trials;
 }
 
+function measured(work: Work, repetition: number, outcome: TrialOutcome): Measured {
+  const { version, seconds, cpuUs, writes, streams } = outcome;
+  if (streams?.some(({ failures }) => failures > 0)) throw new Error('a call has failed: is the machine idle?');
+  return {
+    ...work,
+    repetition,
+    etcd: version,
+    seconds: Number(seconds.toFixed(3)),
+    count: streams?.[0]?.count ?? 0,
+    leader: Math.round(cpuUs[0]),
+    follower: Math.round(cpuUs[1]),
+    other: Math.round(cpuUs[2]),
+    clientWrites: writes[3],
+  };
+}
+
 /** The rows of the table: the CPU time that one operation adds to an idle member's, as a median over the repetitions. */
 function tableOf(trials: readonly Measured[]): object[] {
-  const trialsOf = (work: Work): Measured[] =>
-    trials.filter((trial) => Object.entries(work).every(([column, value]) => trial[column as keyof Work] === value));
+  const beside = ({ repetition }: Measured, work: Work): Measured[] =>
+    trialsOf(trials, work).filter((trial) => trial.repetition === repetition);
   const idleUs = (trial: Measured, member: Member): number =>
-    trial.seconds * median(trialsOf(IDLE), (idle) => idle[member] / idle.seconds)!;
+    trial.seconds * median(beside(trial, IDLE), (idle) => idle[member] / idle.seconds)!;
   // The other follower does not serve the watchers, so its time is that of the writes alone.
   const baseUs = (trial: Measured, member: Member): number =>
     trial.operation === 'watch' ? trial.other : idleUs(trial, member);
   const costUs = (trial: Measured, member: Member): number => (trial[member] - baseUs(trial, member)) / trial.count;
-  const smallReadUs = ({ repetition }: Measured): number =>
-    median(trialsOf(SMALL_READ), (read) => (read.repetition === repetition ? costUs(read, 'leader') : undefined))!;
+  const speedDuring = (trial: Measured): number =>
+    SMALL_READ_US / median(beside(trial, SMALL_READ), (read) => costUs(read, 'leader'))!;
 
-  return KINDS_OF_WORK.flatMap((work, index) => {
-    const repeated = trialsOf(work);
+  return KINDS_OF_WORK.flatMap((work) => {
+    const repeated = trialsOf(trials, work);
     const members: readonly Member[] = work.operation === 'watch' ? ['follower'] : ['leader', 'follower'];
     const isAboveNoise = (member: Member): boolean =>
       median(repeated, (trial) => (costUs(trial, member) * trial.count) / idleUs(trial, member))! > 1;
     return members.filter(isAboveNoise).map((member) => {
-      const relative = repeated.map((trial) => costUs(trial, member) / smallReadUs(trial));
+      const costsUs = repeated.map((trial) => costUs(trial, member) * speedDuring(trial));
       return {
         ...work,
-        role: isHeldOut(index) ? 'validation' : 'calibration',
         member,
-        cpuUs: significant(median(repeated, (trial) => costUs(trial, member))!),
-        smallReads: significant(median(relative)!),
-        lowest: significant(Math.min(...relative)),
-        highest: significant(Math.max(...relative)),
+        cpuUs: significant(median(costsUs)!),
+        lowestUs: significant(Math.min(...costsUs)),
+        highestUs: significant(Math.max(...costsUs)),
       };
     });
   });

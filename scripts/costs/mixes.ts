@@ -1,15 +1,13 @@
-/*
- * Draws *mixes* of writes, lists, watchers and lease renewals, and describes each as a scenario and as a trial on real members.
- *
- * A mix's *demand* is the CPU time that a lone leader would need for it, as a share of its quota. It is estimated by arithmetic
- * on the table of costs, so the model has no say in which mixes are drawn.
- */
+/* A *mix* is a load of writes, lists, watchers and lease renewals on three members that each have a CPU quota. This file runs one, for real or simulated. */
 
-import seedrandom from 'seedrandom';
-import type { Trial, TrialStream } from './cpu-trial.ts';
+import { median, sum } from 'd3-array';
+import { Observations, parseScenario, runScenario } from '../../src/index.ts';
+import type { RunTrial, Trial, TrialStream } from './cpu-trial.ts';
 
 export interface Mix {
   readonly name: string;
+  /** Between members, one way. */
+  readonly delayMs: number;
   readonly valueBytes: number;
   readonly writesPerSec: number;
   readonly listsPerSec: number;
@@ -17,77 +15,118 @@ export interface Mix {
   readonly watchers: number;
   readonly previousValues: boolean;
   readonly leases: number;
+  /** The watchers share this many clients, and so do the leases. Under round robin, a third of them use each member. */
+  readonly connections: number;
+}
+
+export interface Outcome {
+  /** A failed write counts with the time that it took. */
+  readonly writeMedianMs: number;
+  readonly leaderCores: number;
+  readonly failedWrites?: number;
 }
 
 export const BALANCERS = ['round-robin', 'pick-leader'] as const;
 export type Balancer = (typeof BALANCERS)[number];
 
+/** Each member's quota. */
+export const CORES = 0.3;
 export const LENGTH_SEC = 9;
-/** In a scenario, the leases are granted and the watches opened during this time. */
+/** In a scenario, the leases are granted during this time. */
 export const SET_UP_SEC = 1;
-const CORES = 0.3;
-const MIXES = 12;
-const DEMAND = { lowest: 0.25, highest: 2.5 };
-/** Watchers and leases share this many clients, a third of which use each member under round robin. */
-const CONNECTIONS = 30;
+const TIMEOUT_SEC = 5;
 
-/** A light mix that gives the machine's speed. Work at fixed rates meets cold caches, so a closed loop would overrate the machine. */
-export const CALIBRATION_MIX: Mix = {
-  name: 'calibration',
-  valueBytes: 5000,
-  writesPerSec: 25,
-  listsPerSec: 10,
-  listedKeys: 200,
-  watchers: 60,
+export const WRITES_ALONE: Mix = {
+  name: 'writes',
+  delayMs: 0,
+  valueBytes: 4000,
+  writesPerSec: 20,
+  listsPerSec: 0,
+  listedKeys: 0,
+  watchers: 0,
   previousValues: false,
-  leases: 300,
+  leases: 0,
+  connections: 3,
 };
 
-/** Rounded from measurements/costs/table.csv, in small reads. */
-const COSTS = { listedKey: 0.035, event: 0.16, byte: 22e-6 };
-
-/** The demands rise in equal ratios, so that the lone leader is overloaded in some mixes, and far from it in others. */
-export function drawMixes(seed: string, smallReadUs: number): Mix[] {
-  const random = seedrandom.alea(seed);
-  const between = (low: number, high: number): number => Math.round(low * (high / low) ** random());
-  return Array.from({ length: MIXES }, (_, i) => {
-    const demand = DEMAND.lowest * (DEMAND.highest / DEMAND.lowest) ** ((i + random()) / MIXES);
-    const smallReadsPerSec = (demand * CORES * 1e6) / smallReadUs;
-    const [valueBytes, writesPerSec, listedKeys] = [between(1000, 30_000), between(15, 45), between(100, 500)];
-    const previousValues = random() < 0.5;
-    // Some mixes have only lists, and some only watchers.
-    const listShare = Math.min(Math.max(1.5 * random() - 0.25, 0), 1);
-    const listCost = listedKeys * (COSTS.listedKey + COSTS.byte * valueBytes);
-    const watcherCost = writesPerSec * (previousValues ? 2 : 1) * (COSTS.event + COSTS.byte * valueBytes);
-    return {
-      name: `mix-${i + 1}`,
-      valueBytes,
-      writesPerSec,
-      listsPerSec: Math.round((listShare * smallReadsPerSec) / listCost),
-      listedKeys,
-      watchers: CONNECTIONS * Math.round(((1 - listShare) * smallReadsPerSec) / watcherCost / CONNECTIONS),
-      previousValues,
-      leases: CONNECTIONS * between(2, 40),
-    };
-  });
+/** The simulated machine's `cluster.cpu`. */
+interface Machine {
+  readonly speed: number;
+  readonly costs?: Readonly<Record<string, string>>;
 }
+
+export const rounded = (value: number): number => Number(value.toPrecision(3));
 
 export function trialOf(mix: Mix, balancer: Balancer): Trial {
-  const { valueBytes, watchers, previousValues } = mix;
+  const { valueBytes, watchers, previousValues, connections, delayMs } = mix;
   const to = balancer === 'pick-leader' ? 'leader' : 'all';
-  const held = { to, connections: CONNECTIONS };
-  const streams: TrialStream[] = [
+  const planned: TrialStream[] = [
     { operation: 'put', to, prefix: '/app', keys: 20, valueBytes, ratePerSec: mix.writesPerSec },
     { operation: 'list', to, prefix: '/list', keys: mix.listedKeys, valueBytes, ratePerSec: mix.listsPerSec },
-    { operation: 'watch', ...held, prefix: '/app', callers: watchers, previousValues },
-    { operation: 'renew', ...held, callers: mix.leases },
+    { operation: 'watch', to, connections, prefix: '/app', callers: watchers, previousValues },
+    { operation: 'renew', to, connections: Math.min(connections, mix.leases), callers: mix.leases },
   ];
-  return { cores: CORES, lengthMs: 1000 * LENGTH_SEC, streams };
+  const streams = planned.filter(({ ratePerSec, callers }) => ratePerSec || callers);
+  return { cores: CORES, delayMs, lengthMs: 1000 * LENGTH_SEC, streams };
 }
 
-/** @param speed that of the real machine, as in `cluster.cpu.speed` */
-export function scenarioOf(mix: Mix, balancer: Balancer, speed: number): object {
-  const calls = { 'value-size': `${mix.valueBytes}B`, at: `${SET_UP_SEC}s`, arrivals: 'even', timeout: '5s' };
+export function measureMix(runTrial: RunTrial, mix: Mix, balancer: Balancer): Outcome {
+  const { streams, cpuUs, seconds } = runTrial(trialOf(mix, balancer));
+  return {
+    writeMedianMs: rounded(streams[0]!.medianMs),
+    leaderCores: rounded(cpuUs[0] / 1e6 / seconds),
+    failedWrites: streams[0]!.failures,
+  };
+}
+
+export function simulateMix(mix: Mix, balancer: Balancer, machine: Machine): Outcome {
+  const leaderUs: number[] = [];
+  const observations = new Observations();
+  observations.subscribe('usage', (event) => {
+    if (event.member === 'm1') leaderUs.push(event.busyUs);
+  });
+  const scenario = parseScenario(JSON.stringify(scenarioOf(mix, balancer, machine)));
+  const { result, history } = runScenario(scenario, { observations, history: true });
+  const writes = history!.filter(({ request }) => request.kind === 'put');
+  const samplesPerSec = 10;
+  const underLoadUs = sum(leaderUs.slice(samplesPerSec * SET_UP_SEC, samplesPerSec * (SET_UP_SEC + LENGTH_SEC)));
+  return {
+    writeMedianMs: rounded(
+      median(writes, ({ invokedUs, returnedUs }) => (returnedUs ?? Number.POSITIVE_INFINITY) - invokedUs)! / 1000,
+    ),
+    leaderCores: rounded(underLoadUs / 1e6 / LENGTH_SEC),
+    failedWrites: result.metrics['errors_writes']!.value,
+  };
+}
+
+const MEMBERS = ['m1', 'm2', 'm3'];
+
+/** The sections of a scenario that describe the real trials' machine: members and client share its two cores. */
+export function clusterOf(balancer: Balancer, { speed, costs }: Machine, delayMs = 0): object {
+  // As in scenarios/reproduce/costs.yaml.
+  const cpu = { speed, costs: { commit: '500us', ...costs } };
+  const links = MEMBERS.flatMap((from) =>
+    MEMBERS.filter((to) => to !== from).map((to) => ({ from, to, delay: `${delayMs}ms` })),
+  );
+  return {
+    cluster: { members: 3, leader: 'm1', disk: 'memory', raft: { 'election-timeout': '5s' }, 'shared-cores': 2, cpu },
+    network: { 'base-latency': '10us', links: delayMs > 0 ? links : [] },
+    // A Go client needs almost as much CPU time to receive a list as the member to send it (measurements/profiles/).
+    client: {
+      balancer: balancer === 'pick-leader' ? { name: 'fixed', to: 'leader' } : 'round-robin',
+      'byte-cpu': '1.3ns',
+    },
+  };
+}
+
+export function scenarioOf(mix: Mix, balancer: Balancer, machine: Machine): object {
+  const calls = {
+    'value-size': `${mix.valueBytes}B`,
+    at: `${SET_UP_SEC}s`,
+    for: `${LENGTH_SEC}s`,
+    arrivals: 'even',
+    timeout: `${TIMEOUT_SEC}s`,
+  };
   const streams: Record<string, object> = {
     writes: { operation: 'put', prefix: '/app/', keys: 20, rate: `${mix.writesPerSec}/s`, ...calls },
   };
@@ -95,31 +134,23 @@ export function scenarioOf(mix: Mix, balancer: Balancer, speed: number): object 
     streams['lists'] = { operation: 'list', keys: mix.listedKeys, rate: `${mix.listsPerSec}/s`, ...calls };
 
   // As on the real side, watchers and leases are spread exactly evenly.
-  const members = balancer === 'pick-leader' ? ['m1'] : ['m1', 'm2', 'm3'];
-  for (const to of members) {
+  const served = balancer === 'pick-leader' ? ['m1'] : MEMBERS;
+  for (const to of served) {
     const shareOf = (callers: number) => ({
       to,
-      callers: callers / members.length,
-      connections: CONNECTIONS / members.length,
+      callers: callers / served.length,
+      connections: Math.min(mix.connections, callers) / served.length,
     });
     const watch = { operation: 'watch', prefix: '/app/', 'previous-values': mix.previousValues };
     if (mix.watchers > 0) streams[`watchers-${to}`] = { ...watch, ...shareOf(mix.watchers) };
-    streams[`leases-${to}`] = { operation: 'lease', ttl: '2s', keys: 0, ...shareOf(mix.leases) };
+    if (mix.leases > 0) streams[`leases-${to}`] = { operation: 'lease', ttl: '2s', keys: 0, ...shareOf(mix.leases) };
   }
 
   return {
     name: mix.name,
-    cluster: {
-      members: 3,
-      leader: 'm1',
-      disk: 'memory',
-      raft: { 'election-timeout': '5s' },
-      cpu: { cores: CORES, speed },
-      'client-cpu': { speed },
-    },
-    network: { 'base-latency': '10us' },
-    client: { balancer: balancer === 'pick-leader' ? { name: 'fixed', to: 'leader' } : 'round-robin' },
+    ...clusterOf(balancer, machine, mix.delayMs),
+    faults: MEMBERS.map((target) => ({ at: '0s', action: 'cpu-limit', target, cores: CORES })),
     workload: { kind: 'mixed', streams },
-    stop: { after: `${SET_UP_SEC + LENGTH_SEC}s` },
+    stop: { after: `${SET_UP_SEC + LENGTH_SEC + TIMEOUT_SEC}s` },
   };
 }
