@@ -6,8 +6,8 @@
 name: balancers-busy-leader
 description: >
   At what load of lists and watch events does round robin write faster than pick leader? Pick leader saves two one-way delays
-  on two writes in three, but each write then waits among the events for all watchers. Expect it to win only with a long delay and a
-  light load.
+  on two writes in three, but each write then waits among the events for all watchers. Expect it to lose with a short delay and a
+  heavy load.
 
 seed: 1
 

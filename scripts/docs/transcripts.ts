@@ -89,6 +89,11 @@ export const TRANSCRIPTS: Readonly<Record<string, Transcript>> = {
     'busy-leader/ratio-paper.svg',
     [0, 1],
   ),
+  'kubernetes-lists': {
+    command: 'sweep balancers-kubernetes-lists --metrics user_latency_median',
+    paragraphs: [1, 2],
+    isSlow: true,
+  },
   'kubeadm-round-robin': inTime('round-robin'),
   'kubeadm-pick-leader': inTime('pick-leader'),
   'figure-8': {
