@@ -309,54 +309,84 @@
     lease_keep_alive_latency_median, disk-174-18: 20.6
 
 - suite: costs
-  cause: A member that only takes part in the ReadIndex rounds of another member's reads needs a different CPU time than the real one,
-    mostly less, and as little as an eighth beside lists. The costs of a round are calibrated on small reads. Probably, large responses
-    leave the caches cold, and the real rounds had fewer reads each. The error is at most 0.4 ms per list.
+  cause: Small calls in a closed loop cost up to three times as much as on that machine, typically twice. Their costs are calibrated on etcd 3.4.23 on a slower
+    machine, and on requests at fixed rates.
   expected:
-    CPU time of the follower, get, leader, off, 10000B: 0.241
-    CPU time of the follower, get, leader, off, 100000B: 0.234
-    CPU time of the leader, get, follower, off, 10000B: 0.294
-    CPU time of the leader, get, follower, off, 100000B: 0.313
-    CPU time of the leader, list, follower, off, 1000 x 256B: 0.925
-    CPU time of the leader, list, follower, off, 200 x 10000B: 0.897
-    CPU time of the leader, list, follower, off, 1000 x 10000B: 0.965
-    CPU time of the leader, list, follower, off, 50 x 100000B: 0.939
-    CPU time of the follower, get, leader, on, 10000B: 0.237
-    CPU time of the follower, get, leader, on, 100000B: 0.222
-    CPU time of the leader, get, follower, on, 10000B: 0.429
-    CPU time of the leader, get, follower, on, 100000B: 0.44
-    CPU time of the leader, list, follower, on, 1000 x 256B: 1.03
-    CPU time of the leader, list, follower, on, 200 x 10000B: 3.5
+    CPU time of the leader, serializable-get, leader, off, 256B, 50/1: 145
+    CPU time of the leader, serializable-get, leader, off, 10000B, 50/1: 157
+    CPU time of the leader, get, leader, off, 256B, 50/1: 208
+    CPU time of the leader, get, leader, off, 10000B, 50/1: 221
+    CPU time of the follower, get, follower, off, 256B, 50/1: 211
+    CPU time of the follower, get, follower, off, 10000B, 50/1: 220
+    CPU time of the leader, put, follower, off, 256B, 50/1: 144
+    CPU time of the leader, txn, follower, off, 256B, 50/1: 144
+    CPU time of the leader, renew-once, leader, off, 0B, 50/1: 96.8
+    CPU time of the leader, serializable-get, leader, on, 256B, 50/1: 298
+    CPU time of the leader, serializable-get, leader, on, 10000B, 50/1: 324
+    CPU time of the leader, get, leader, on, 256B, 50/1: 362
+    CPU time of the leader, get, leader, on, 10000B, 50/1: 379
+    CPU time of the follower, get, follower, on, 256B, 50/1: 364
+    CPU time of the leader, put, follower, on, 256B, 50/1: 284
+    CPU time of the follower, put, follower, on, 256B, 50/1: 323
+    CPU time of the leader, put, follower, on, 10000B, 50/1: 332
+    CPU time of the leader, txn, follower, on, 256B, 50/1: 291
+    CPU time of the leader, renew-once, leader, on, 0B, 50/1: 254
+    CPU time of the leader, serializable-get, leader, off, 256B, 50/10: 151
+    CPU time of the leader, serializable-get, leader, off, 256B, 50/50: 178
+    CPU time of the leader, serializable-get, leader, on, 256B, 50/50: 360
+    CPU time of the leader, get, leader, off, 256B, 50/10: 221
+    CPU time of the leader, get, leader, off, 256B, 50/50: 272
+    CPU time of the leader, get, leader, on, 256B, 50/50: 428
+
+- suite: costs
+  cause: A member that only takes part in another member's reads or writes needs too little CPU time. Simulated batches and ReadIndex
+    rounds are larger than real ones. The error is at most 0.3 ms per list, and under 0.1 ms per other call.
+  expected:
+    CPU time of the follower, get, leader, off, 256B, 50/1: 2.34
+    CPU time of the follower, get, leader, off, 10000B, 50/1: 2.06
+    CPU time of the follower, get, leader, off, 100000B, 50/1: 12.2
+    CPU time of the leader, get, follower, off, 256B, 50/1: 11.8
+    CPU time of the leader, get, follower, off, 10000B, 50/1: 11.3
+    CPU time of the leader, get, follower, off, 100000B, 50/1: 23.6
+    CPU time of the follower, txn, leader, off, 256B, 50/1: 41.7
+    CPU time of the leader, list, follower, off, 1000 x 256B, 4/1: 132
+    CPU time of the leader, list, follower, off, 200 x 10000B, 4/1: 195
+    CPU time of the leader, list, follower, off, 1000 x 10000B, 4/1: 268
+    CPU time of the leader, list, follower, off, 50 x 100000B, 4/1: 264
+    CPU time of the follower, get, leader, on, 256B, 50/1: 3.44
+    CPU time of the follower, get, leader, on, 10000B, 50/1: 5.28
+    CPU time of the follower, get, leader, on, 100000B, 50/1: 14.5
+    CPU time of the leader, get, follower, on, 256B, 50/1: 10.4
+    CPU time of the leader, get, follower, on, 10000B, 50/1: 12.3
+    CPU time of the leader, get, follower, on, 100000B, 50/1: 31
+    CPU time of the follower, put, leader, on, 256B, 50/1: 43.1
+    CPU time of the follower, put, leader, on, 10000B, 50/1: 107
+    CPU time of the follower, txn, leader, on, 256B, 50/1: 42.8
+    CPU time of the follower, txn, leader, on, 10000B, 50/1: 99.2
+    CPU time of the leader, list, follower, on, 1000 x 256B, 4/1: 134
+    CPU time of the leader, list, follower, on, 200 x 10000B, 4/1: 279
+    CPU time of the leader, renew-once, follower, on, 0B, 50/1: 61.2
+    CPU time of the follower, get, leader, off, 256B, 50/10: 2.52
+    CPU time of the follower, get, leader, off, 256B, 50/50: 2.05
+    CPU time of the follower, get, leader, on, 256B, 50/50: 4.49
+    CPU time of the follower, put, leader, on, 256B, 50/50: 42.2
 
 - suite: costs
   cause: Writes of 100 kB varied by up to a factor of 4.5 between the five trials, most of all with TLS. Probably, the cost of new
     memory varies on this virtual machine.
   expected:
-    CPU time of the follower, put, follower, off, 100000B: 24.4
-    CPU time of the follower, txn, follower, off, 100000B: 23.9
-    CPU time of the leader, put, leader, on, 100000B: 19.5
-    CPU time of the follower, put, leader, on, 100000B: 12.2
-    CPU time of the leader, put, follower, on, 100000B: 15.9
-    CPU time of the leader, txn, follower, on, 100000B: 16
-    CPU time of the follower, txn, follower, on, 100000B: 25.9
-
-- suite: costs
-  cause: Small writes from 50 callers on one connection cost up to twice as much on real members, most of all at a follower that
-    forwards them. Their costs are calibrated on etcd 3.4.23 with one connection per caller, and were left as they are.
-  expected:
-    CPU time of the follower, put, follower, off, 256B: 1.21
-    CPU time of the leader, txn, leader, off, 256B: 1.57
-    CPU time of the follower, txn, follower, off, 256B: 1.21
-    CPU time of the leader, put, leader, on, 10000B: 4.54
-    CPU time of the follower, put, follower, on, 256B: 2.35
-    CPU time of the leader, txn, leader, on, 256B: 2.96
-    CPU time of the leader, txn, leader, on, 10000B: 4.49
-    CPU time of the follower, txn, follower, on, 256B: 2.34
-    CPU time of the follower, txn, follower, on, 10000B: 4.45
+    CPU time of the leader, put, leader, on, 100000B, 50/1: 1520
+    CPU time of the follower, put, leader, on, 100000B, 50/1: 711
+    CPU time of the leader, put, follower, on, 100000B, 50/1: 1010
+    CPU time of the follower, txn, leader, on, 100000B, 50/1: 719
+    CPU time of the leader, txn, follower, on, 100000B, 50/1: 870
+    CPU time of the follower, txn, follower, on, 100000B, 50/1: 1560
 
 - suite: costs
   cause: The cause of these has not been found.
   expected:
-    CPU time of the follower, list, follower, off, 200 x 10000B: 44.6
-    CPU time of the leader, renew, leader, off, 0B: 0.417
-    CPU time of the follower, watch with previous values, follower, on, 100000B: 12.3
+    CPU time of the follower, watch, follower, off, 10000B, 100/10: 39.7
+    CPU time of the follower, watch, follower, on, 256B, 100/10: 44.3
+    CPU time of the follower, watch with previous values, follower, on, 256B, 100/10: 48.5
+    CPU time of the follower, watch, follower, off, 256B, 100/30: 26.2
+    CPU time of the follower, watch, follower, on, 256B, 100/100: 102
