@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { readDraw } from '../../scripts/costs/draws.ts';
+import { scoreLines } from '../../scripts/costs/score-draw.ts';
 import type { ReproduceRow } from '../../src/run/result.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
@@ -22,10 +24,11 @@ describe('the documented limits', () => {
     expect(Math.ceil(worst)).toBe(2);
   });
 
-  test('quote the measured and the simulated throughput gain of pick leader', () => {
-    const { measured, simulated } = rowsOf(['throughput'], /^leader alone/)[0]!;
-    expect(limits).toContain(
-      `${measured.toFixed(2)} times the throughput of round robin on real servers, but ${simulated.toFixed(2)} times in simulation`,
-    );
+  test('quote every draw of predicted loads, and the worst latency of the last one', () => {
+    const scores = ['1', '2', '3'].map((name) => scoreLines(readDraw(name)).join('\n'));
+    const winners = scores.map((score) => score.match(/right winner or tie: (\d+)/)![1]);
+    expect(limits).toContain(`for ${winners[0]}, ${winners[1]} and ${winners[2]}.`);
+    const worst = Number(scores.at(-1)!.match(/at the quota: .* worst ([\d.]+)/)![1]);
+    expect(read('README.md')).toContain(`latency by up to ${Math.round(worst)}.`);
   });
 });

@@ -61,7 +61,6 @@ describe('the stored results of reproduce', () => {
       ({ suite, cell }) => `${suite} ${cell['network.members.egress.delay'] ?? Object.keys(cell)[0]}`,
     );
     expect([...new Set(cells)].sort()).toEqual([
-      'costs work',
       'disks trial',
       'failures trial',
       'kubernetes-1-34 15ms',
