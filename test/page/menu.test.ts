@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 /* Goes through every question of the playground, and holds what the page says against the run's metrics and events. */
 
 import { readFileSync } from 'node:fs';
@@ -51,7 +51,7 @@ test.each(['backup', 'learner'])('the question %s does not warn about its own se
   expect(verdictOf(run).reason).not.toMatch(/Warning|Projected/);
 });
 
-describe.each(ALL)('the question $name', ({ scenario, pinned }) => {
+describe.each(ALL)('the question $name', { tags: 'slow' }, ({ scenario, pinned }) => {
   test('gets an answer, the figures of `run`, and true stages for its notable requests', () => {
     const run = recorded(scenario);
     const { recording } = run;
