@@ -190,7 +190,7 @@ property('stopping a run early leaves each interval metric unchanged, a lower bo
 
 property('text, CSV and JSON output mark the same metrics as lower bounds', {
   of: fc.tuple(cutShort, oneOf('run', 'sweep')),
-  cases: 2,
+  cases: 4,
   sometimes: ['a lower bound'],
   async holds([{ cut }, command], bench, saw) {
     const names = RUN_METRICS.filter(({ unit, sampled }) => !sampled && (unit === 's' || unit === 'ms')).map(

@@ -29,7 +29,7 @@ function failureOf(metrics: RunResult['metrics'], ...texts: readonly string[]): 
 
 test('an overloaded leader fails its bounds, and the verdict counts its open requests', { tags: 'long' }, async () => {
   const scenario = `name: busy
-cluster: { leader: m1, disk: ssd, cpu: { cores: 2 } }
+cluster: { leader: m1, disk: ssd, cpu: { cores: 2, speed: 0.3 } }
 network: { members: { egress: { delay: 5ms } } }
 client: { balancer: pick-leader }
 workload:
@@ -46,7 +46,7 @@ expect: [errors = 0, wait_p95 < 2500ms, latency_lists_p99 < 3200ms]`;
   expect(text).toMatch(
     /failed: wait_p95 < 2500ms \S+ ms in the run, including the time that open requests have waited/,
   );
-  expect(text).toMatch(/ 2\d\d requests took over 200 ms\..* When the run ended, 1\d\d were still open/);
+  expect(text).toMatch(/ 2\d\d requests took over 500 ms\..* When the run ended, 2\d\d were still open/);
 });
 
 test('requests that are about to fail do not count, if failures are accepted', { tags: 'long' }, async () => {

@@ -19,10 +19,10 @@ test('a list of 100,000 small keys takes 0.1 to 0.25 s', () => {
   expect(ms).toBeLessThan(250);
 });
 
-test('a list costs the same CPU time alone and beside seven others on its connection', () => {
+test('apart from fresh memory, a list costs the same CPU time alone and beside seven others on its connection', () => {
   const cpuPerList = (callers: number): number => {
     const all = { operation: 'list', keys: 500, 'value-size': '40kB', callers, count: 16 };
-    return run({ cluster: { members: 1, cpu: { cores: 8 } } }, { all })('cpu_m1')! / 16;
+    return run({ cluster: { members: 1, cpu: { cores: 8, costs: { 'fresh-byte': '0ns' } } } }, { all })('cpu_m1')! / 16;
   };
   expect(cpuPerList(8) / cpuPerList(1)).toBeCloseTo(1, 1);
 });

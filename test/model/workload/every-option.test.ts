@@ -128,7 +128,7 @@ const SITUATIONS: readonly Situation[] = [
     { ...KEYS, consistency: 'serializable', limit: 1, returns: 'keys' },
   ),
   stream({ operation: 'watch' }, { lifetime: '50ms', 'previous-values': true, list: true }),
-  stream({ operation: 'watch', list: true, at: '500ms' }, { 'list-limit': 1 }),
+  stream({ operation: 'watch', list: true, at: '300ms' }, { 'list-limit': 1 }),
   {
     workload: { kind: 'mixed', streams: { s: { operation: 'watch' } } },
     scenario: lasting('12m', { cluster: { members: 1 } }),

@@ -1,4 +1,5 @@
 // @module-tag long
+import { mean } from 'd3-array';
 import { describe, expect, it } from 'vitest';
 import type { WrittenOptions } from '../../../src/engine/index.ts';
 import { kubeApiserverInit } from '../../../src/model/workload/kube-apiserver-init/index.ts';
@@ -53,10 +54,10 @@ describe('kube-apiserver-init', () => {
   ] as const)(
     'sends about as many requests of each kind as the recorded control plane (%s etcd)',
     (_, options, recorded) => {
-      const result = run(options);
-      expect(result.done).toBe(true);
+      const results = [1, 2, 3, 4].map((seed) => run({ ...options, seed }));
+      expect(results.every(({ done }) => done)).toBe(true);
       for (const [kind, count] of Object.entries(recorded)) {
-        const simulated = figure(result, `requests_${kind}`);
+        const simulated = mean(results, (result) => figure(result, `requests_${kind}`))!;
         // The number of ticks that a poll misses depends on individual latencies, which are all the same here.
         const share = kind === 'health' ? 0.35 : 0.05;
         expect(Math.abs(simulated - count), `${kind}: ${simulated} for ${count}`).toBeLessThanOrEqual(

@@ -84,7 +84,7 @@ test.each(CASES)(
 );
 
 test("the figure in a start-up's report shows the requests to etcd, and their failures", () => {
-  const run = recorded(scenarioOf('kube-apiserver-init', [CRASH]));
+  const run = recorded(scenarioOf('kube-apiserver-init', [{ ...CRASH, action: 'pause', for: '12s' }]));
   const errors = run.result.metrics['errors']!.value;
   expect(errors).toBeGreaterThan(0);
   expect(figureSvg(runSection(run, verdictOf(run)).figure!)).toContain(`Failed etcd requests: ${errors}<`);

@@ -68,10 +68,10 @@ describe('a warm-up', () => {
   it('reports steady = 0 if no steady state is found', () => {
     // The members cannot keep up with these reads, so latency keeps growing.
     const workload = '{ kind: open-loop, operations: sget, rate: 5000/s }';
-    const overloaded = { workload, 'cluster.cpu.speed': '0.1', 'stop.after': '1s', 'warm-up': 'auto' };
+    const overloaded = { workload, 'cluster.cpu.speed': '0.1', 'stop.after': '2s', 'warm-up': 'auto' };
     const { metrics } = runScenario(resolved(LEARNING, overloaded), OPTIONS).result;
     expect(metrics['steady']?.value).toBe(0);
-    expect(metrics['warm_up']?.value).toBe(0.5);
+    expect(metrics['warm_up']?.value).toBe(1);
   });
 });
 

@@ -72,7 +72,7 @@ describe('a trace for the TLA+ specification', () => {
   });
 
   it('records a restart as one InitState event with the persisted state', () => {
-    const { text, end } = traceOf(`${WRITES.replace('count: 20', 'count: 200')}
+    const { text, end } = traceOf(`${WRITES.replace('count: 20', 'count: 20, think-time: 40ms')}
 faults: [{ at: 20ms, action: crash, target: follower, for: 100ms }]
 `);
     expect(end).toBeUndefined();

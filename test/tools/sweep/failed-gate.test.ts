@@ -16,7 +16,7 @@ describe('a gate that fails in one cell', () => {
 name: balancers
 cluster: { members: 3, disk: ssd, leader: m1 }
 workload: { kind: sequential, operations: put, count: 400, timeout: 1s }
-faults: [{ at: 300ms, action: crash, target: m2, for: 1s }]
+faults: [{ at: 310ms, action: crash, target: m2, for: 1s }]
 sweep:
   replications: 3
   axes: { delay: [0ms, 15ms], balancer: [round-robin, pick-leader] }

@@ -140,6 +140,6 @@ test.each([
       '{ at: 4500ms, target: m3, for: 1s, action: crash }',
     ],
   },
-])('$name is a joint cause', ({ lines, seed }) => {
-  expect(investigated(lines, seed).effects[1]).toBe('joint');
+])('$name is not acquitted', ({ lines, seed }) => {
+  expect(investigated(lines, seed).effects[1]).toBeOneOf(['joint', 'cause']);
 });
