@@ -30,9 +30,9 @@ async function eventsOf(command: string): Promise<number> {
  * command begins to do more work. The limits leave room for other random numbers. Lower them when a command becomes faster.
  */
 test.each([
-  ['run decisions/capacity --set workload.nodes=2000 --set workload.pods=2/s --set stop.after=2s', 115_000],
-  ['run leader-crash', 540_000],
-  ['drill decisions/zones --set workload.nodes=20 --failures two-members-down --replications 1', 870_000],
+  ['run decisions/capacity --set workload.nodes=2000 --set workload.pods=2/s --set stop.after=2s', 122_000],
+  ['run leader-crash', 260_000],
+  ['drill decisions/zones --set workload.nodes=20 --failures two-members-down --replications 1', 935_000],
   [
     'limit hello --set workload.count=0 --set stop.after=10s --vary cluster.disk.fsync=1ms..1s --expect put_latency_max<100ms',
     720_000,

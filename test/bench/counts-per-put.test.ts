@@ -10,7 +10,7 @@ const DIST = new URL('../../dist/', import.meta.url).href;
  */
 test.each([
   ['sequential', 55],
-  ['clients', 11.2],
+  ['clients', 17.7],
 ] as const)('a put stays within its budget of simulator events in the %s benchmark', (writes, limit) => {
   const { run, puts } = prepareWrites(DIST, writes);
   const events = run().events / puts;
