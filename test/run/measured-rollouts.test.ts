@@ -1,6 +1,7 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
+import { mean } from 'd3-array';
 import { expect, test } from 'vitest';
 import { runScenario } from '../../src/run/index.ts';
 import { measured } from '../measurements.ts';
@@ -16,7 +17,9 @@ test.each(trials.filter(({ machine }) => machine === 'quiet'))(
   'a rollout at an RTT of $rtt_ms ms is within a tenth of the time that real controllers took',
   (trial) => {
     const scenario = resolved(read('rollout.yaml'), { 'network.zones.rtt': `${trial.rtt_ms}ms` });
-    const { value } = runScenario(scenario, OPTIONS).result.metrics['rollout']!;
+    const rolloutSec = (replication: number): number =>
+      runScenario(scenario, { ...OPTIONS, replication }).result.metrics['rollout']!.value;
+    const value = mean([0, 1, 2], rolloutSec)!;
     expect(Math.abs(value / trial.measured_s - 1)).toBeLessThan(0.1);
   },
 );

@@ -24,9 +24,9 @@ function folderWith(counterexample: object, example: string): string {
 
 describe.each(CASES)('a stale read because $name', ({ counterexample }) => {
   test('still happens with the example of 1.8.0', async () => {
-    const { stdout, stderr } = await typed('etcdsim replay found.json', folderWith(counterexample, EARLIER_EXAMPLE));
+    const { stdout, exitCode } = await typed('etcdsim replay found.json', folderWith(counterexample, EARLIER_EXAMPLE));
     expect(stdout).toContain('violated: Linearizability');
-    expect(stderr).toBe('the same as recorded\n');
+    expect(exitCode).toBe(1);
   });
 
   test("is gone with today's example, which replay accepts with a note", { tags: 'slow' }, async () => {
