@@ -1,6 +1,7 @@
-package proxy
+// Tests that a policy sees the right kind of call, such as a list or a read. It runs the cases of testdata/kinds.json, which the
+// simulator's channel runs too.
 
-// Runs the cases of testdata/kinds.json, which the simulator's channel runs too.
+package proxy
 
 import (
 	"context"
