@@ -23,6 +23,7 @@ import { meanText, numberText } from '../../report/numbers.ts';
 import type { PairedComparison } from '../../run/result.ts';
 import { listed } from '../../words/list.ts';
 import type { Yardstick } from '../report/metric-words.ts';
+import { phraseIn } from '../report/successful-latency.ts';
 import { describeCell, describeCells, nameInSentence, settingOf, tryNameCells } from './axis-words.ts';
 import { resultField } from './comparison-table.ts';
 import {
@@ -62,6 +63,12 @@ export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardst
   const crossover = crossoverClause(comparison, contrary.largest);
   const difference = findingText(fitToOneSentence(contrary, comparison), comparison);
   return { answer, contrary: `${difference}${crossover && `; ${crossover}`}` };
+}
+
+/** A comparison's first finding, for a sentence about another metric: `in failed requests, pick leader is worse than round robin`. */
+export function otherMetricClause(comparison: SweepComparison): string {
+  const { grid, findings } = comparison;
+  return `in ${phraseIn(grid.cells, grid.metric)}, ${findingText(fitToOneSentence(findings[0]!, comparison), comparison)}`;
 }
 
 /**

@@ -2,8 +2,8 @@
  * What a sweep says in words: its headline, and below it the remarks and the caveats.
  *
  * The *headline* has at most two sentences. It says where the assertions fail, if there are any, and gives the result in the main
- * metric. If there is room, it adds what contradicts that result, or else what the result depends on. The *remarks* are the harms
- * that the main metric hides, the runs' start conditions (condition-notes.ts), and how a balancer from a plug-in did. The *caveats*
+ * metric. If there is room, it adds what contradicts that result, such as a more serious harm, or else what the result depends on. The
+ * *remarks* are the other harms that the main metric hides, the runs' start conditions (condition-notes.ts), and how a balancer from a plug-in did. The *caveats*
  * are what the reader has to know to trust the numbers. A *harm* is a metric of what users suffer, such as failed requests.
  */
 
@@ -19,7 +19,7 @@ import { phraseIn } from '../report/successful-latency.ts';
 import { assertionAnswer } from './assertion-answer.ts';
 import { describeCell, scenarioIn } from './axis-words.ts';
 import { kubernetesNotes } from './cell-notes.ts';
-import { comparisonAnswer, replicationsText } from './comparison-answer.ts';
+import { comparisonAnswer, otherMetricClause, replicationsText } from './comparison-answer.ts';
 import type { ResultSentences } from './comparison-words.ts';
 import { leaderNote, namedCellsOf, oneEndpointNote, phaseNote } from './condition-notes.ts';
 import { isTrend, rangeAnswer, trendText } from './course-answer.ts';
@@ -36,7 +36,14 @@ import {
 } from './grid.ts';
 import { ownBalancerTexts } from './own-balancers.ts';
 import { rankingText, rankSettings } from './sample-ranking.ts';
-import { comparisonsOf, meansOf, otherAxisEffect, type SweepComparison, undecidedRow } from './sweep-comparison.ts';
+import {
+  comparisonsOf,
+  meansOf,
+  otherAxisEffect,
+  reversingHarm,
+  type SweepComparison,
+  undecidedRow,
+} from './sweep-comparison.ts';
 import { analysisOf, type SweptScenario } from './swept-scenario.ts';
 
 /** `answer` is the headline's first sentence, and `reason` its second, which may be empty. */
@@ -54,10 +61,15 @@ export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] =
   const [main, ...others] = comparisons;
   // The grid may have its metric in kB or MB, but limits are in bytes.
   const asserted = assertionAnswer({ ...grid, cells: swept.cells }, swept.assertions ?? [], swept.planned);
-  const { answer: finding, contrary, detail = '' } = resultOf(main, swept);
+  const { answer: finding, contrary: otherWinner, detail = '' } = resultOf(main, swept);
+  // A design that is faster because its requests fail must not be left as the winner.
+  const reversing = reversingHarm(comparisons);
+  const contrary = [reversing && otherMetricClause(reversing), otherWinner].filter(Boolean).join(', and ');
 
   // A detail could be taken to be about a harm, so it appears only if there is none.
-  const harms = others.filter(({ isOfPart }, i) => i === 0 || isOfPart).map((each) => resultOf(each, swept).answer);
+  const harms = others
+    .filter(({ isOfPart, grid }, i) => (i === 0 || isOfPart) && grid !== reversing?.grid)
+    .map((each) => resultOf(each, swept).answer);
   const dependence = rankingText(rankSettings(grid)) || (main ? otherAxisText(main, swept) : '');
   const addition = dependence || (harms.length > 0 ? '' : detail);
   // After the assertions, the result shares its sentence with what contradicts it, and an addition becomes a remark.

@@ -116,6 +116,18 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
   return loser === undefined ? shown : [...shown, loser];
 }
 
+/** The first harm that is more serious than the main metric and has the opposite winner, with findings only for the rows where it has. */
+export function reversingHarm([main, ...others]: readonly SweepComparison[]): SweepComparison | undefined {
+  for (const harm of others.filter(({ grid }) => rankOf(grid.metric) < rankOf(main!.grid.metric))) {
+    const reversed = harm.rows.filter((row, i) => {
+      const [own, other] = [winnerOf(row), winnerOf(main!.rows[i]!)];
+      return own !== undefined && other !== undefined && own !== other;
+    });
+    if (reversed.length > 0) return { ...harm, findings: findingsOf(reversed, harm.factorKind) };
+  }
+  return undefined;
+}
+
 /** The mean latencies of the workload's streams, then of its kinds of request. Users of Kubernetes see neither. */
 function partLatencies({ cells }: SweptScenario): readonly string[] {
   const names = [...new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)))];

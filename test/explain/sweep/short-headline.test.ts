@@ -52,7 +52,7 @@ test('if a third value is the best everywhere, the headline names the two values
 });
 
 test.each([[[]], [['wait_mean < 5s']]])(
-  'with the assertions %j, every headline has two sentences, and the harm is below it',
+  'with the assertions %j, every headline has two sentences, and says that the faster design fails more requests',
   (texts) => {
     const assertions = texts.map((text) => readAssertion(text, { failures: [] }) as Assertion);
     const swept = { ...sweepOf(DELAYS, ([delay]) => (delay! < 5 ? 1.5 : 0.7), 100), assertions };
@@ -66,7 +66,8 @@ test.each([[[]], [['wait_mean < 5s']]])(
       const [headline, ...below] = paragraphs.map((text) => text.replace(/\s+/g, ' '));
       expect(headline!.split('. ')).toHaveLength(2);
       expect(headline).toContain('the winner changes between 1 ms and 10 ms');
-      expect(below.join(' ')).toContain('Failed requests: pick leader is worse');
+      expect(headline).toMatch(/but in failed requests, [^;]*pick leader is worse/i);
+      expect(below.join(' ')).not.toContain('Failed requests: ');
     }
   },
 );

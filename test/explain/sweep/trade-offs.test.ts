@@ -14,7 +14,8 @@ function summaryOf(means: Record<string, readonly [number, number]>): string {
       ]),
     ),
   );
-  return sweepAnswer({ ...swept, metric: 'wait_mean' }).remarks;
+  const { reason, remarks } = sweepAnswer({ ...swept, metric: 'wait_mean' });
+  return `${reason} ${remarks}`.trim();
 }
 
 const FASTER = { wait_mean: [50, 40], put_latency_mean: [60, 42] } as const;
@@ -31,7 +32,7 @@ test('the summary names a stream or request type that is clearly slower with the
 });
 
 test('the summary reports failed requests ahead of a latency trade-off', () => {
-  expect(summaryOf({ ...FASTER, sget_latency_mean: [5, 20], errors: [10, 100] })).toMatch(/^Failed requests/);
+  expect(summaryOf({ ...FASTER, sget_latency_mean: [5, 20], errors: [10, 100] })).toMatch(/^But in failed requests/);
 });
 
 test.each([
