@@ -16,7 +16,7 @@ cluster:
   disk: ssd
   apiservers: 3
   cpu: { cores: 2 }
-  client-cpu: { cores: 16 } # so that the API servers are not the bottleneck
+  client-cpu: { cores: 16 } # so that the API servers' cores are not the bottleneck
   prefill: { size: 5.5MB, keys: 500, prefix: /registry/pods/default/ }
 
 network:
