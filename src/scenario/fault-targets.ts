@@ -7,6 +7,7 @@
 
 import { optionProblems, optionValues } from '../engine/index.ts';
 import { LINK_OPTIONS, linksOf } from '../model/faults/bad-link.ts';
+import { egressDelay } from '../model/faults/egress-delay.ts';
 import type { FaultConfig } from '../model/faults/index.ts';
 import { partition } from '../model/faults/partition.ts';
 import { restartApiserver } from '../model/faults/restart-apiserver.ts';
@@ -140,6 +141,11 @@ export function checkLink({ file, add }: CheckContext, fault: FaultFile, path: K
       });
     }
     return;
+  }
+
+  if (fault.action === egressDelay.name && !('delay' in fault.options || 'jitter' in fault.options)) {
+    const hint = "give the link's one-way delay, such as delay: 80ms";
+    add({ path, message: 'has no effect without delay or jitter', hint, isWarning: true });
   }
 
   // Which member a role stands for is not known before the run. An unknown peer has been reported already.

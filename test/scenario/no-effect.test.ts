@@ -15,6 +15,7 @@ test.each([
   [{ workload: { kind: 'benchmark-txn-put', 'txn-ops': 4 } }, 'as key-space-size (1 by default), found 4'],
   [{ workload: { kind: 'benchmark-txn-put', 'txn-ops': 4, 'key-space-size': 3 } }, 'as key-space-size (3), found 4'],
   [{ client: { proxy: true, 'keepalive-time': '10s' } }, 'has no effect behind the proxy'],
+  [{ faults: [{ at: '1ms', action: 'egress-delay', target: 'm1', peer: 'm2' }] }, 'has no effect without delay'],
 ])('an ineffective setting gets a warning: %j', (scenario, words) => {
   expect(parsed(scenario).warnings).toEqual([expect.stringContaining(words)]);
 });
