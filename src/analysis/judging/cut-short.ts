@@ -7,6 +7,7 @@
  *
  * An overloaded design has few unanswered requests, since it has no unusual waits, but many open ones. Its latency is *understated*
  * if they would raise it by over half (`withOpen`), and then they all count. Such a design can still lose, but it cannot tie.
+ * If many requests were lost, the open ones may be about to fail too, and are left to the comparison of failed requests.
  *
  * Example: A has 11 errors. B has none, but 49 unanswered requests. B does not win.
  */
@@ -22,19 +23,26 @@ const MIN_REMAINING_RATIO = 0.5;
 const MAX_RISE = 1.5;
 /** Two values that differ by at most this share of the higher one would pass for a tie. */
 const TIE_RATIO = 0.2;
+/** From this share of lost requests, the open ones are not counted. */
+const MIN_LOST_SHARE = 0.01;
 
 const totalOf = (values: MetricValues): number => sum(values, (found) => found?.value);
 
+function withOpenOf(found: MetricValue | undefined): number {
+  const { value = 0, withOpen = value, lostShare = 0 } = found ?? {};
+  return lostShare >= MIN_LOST_SHARE ? value : withOpen;
+}
+
 export function isUnderstated(values: MetricValues): boolean {
-  return sum(values, (found) => found?.withOpen ?? found?.value) > MAX_RISE * Math.abs(totalOf(values));
+  return sum(values, withOpenOf) > MAX_RISE * Math.abs(totalOf(values));
 }
 
 /** The sum of the values, including the requests that they leave out. */
 function fullTotalOf(values: MetricValues): number {
   const countsOpen = isUnderstated(values);
   return sum(values, (found) => {
-    const { value = 0, withUnanswered = value, withOpen = value } = found ?? {};
-    return countsOpen ? Math.max(withUnanswered, withOpen) : withUnanswered;
+    const { value = 0, withUnanswered = value } = found ?? {};
+    return countsOpen ? Math.max(withUnanswered, withOpenOf(found)) : withUnanswered;
   });
 }
 

@@ -151,7 +151,7 @@ function notesOf(shown: readonly AxisComparison[], { grid, rows, factorKind }: S
     tested.some(({ isAdjusted }) => isAdjusted || rows.length > 1)
       ? 'The intervals for differences are adjusted for multiple comparisons.'
       : '',
-    lacksFactor ? 'A ratio is shown as "-" if it would divide by a mean that may be 0.' : '',
+    lacksFactor && !hasUnderstated ? 'A ratio is shown as "-" if it would divide by a mean that may be 0.' : '',
     hasUnderstated && shown.some(({ outcome }) => !hidesDifference(outcome))
       ? 'A ratio is only a bound if one mean leaves out many requests that were still open, and "-" if both do.'
       : '',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isCutShort } from '../../../src/analysis/judging/cut-short.ts';
+import { isCutShort, isUnderstated } from '../../../src/analysis/judging/cut-short.ts';
 import { withoutMisleadingInterval } from '../../../src/analysis/statistics/many-comparisons.ts';
 import { leastValues, pairedDifferences } from '../../../src/analysis/sweep/paired-differences.ts';
 import { sweepAnswer } from '../../../src/explain/sweep/sweep-answer.ts';
@@ -66,6 +66,20 @@ test.each([
   ['there is no ratio if both sides have many', [100, 200], [1000, 2000], /pick leader is faster than/i],
 ])('in a comparison, %s', (_, pickLeader, roundRobin, expected) => {
   expect(answerFor(pickLeader, roundRobin).answer).toMatch(expected);
+});
+
+test('open requests that are about to time out, like many before them, do not stop a comparison', () => {
+  const [far, near] = ['10ms', '1ms'].map((delay) => {
+    const scenario = resolved(`name: paused
+cluster: { leader: m1 }
+network: { members: { egress: { delay: ${delay} } } }
+workload: { kind: mixed, streams: { writes: { operation: put, rate: 50/s, timeout: 1s } } }
+faults: [{ at: 5s, action: pause, target: m3 }]
+stop: { after: 15s }`);
+    return runScenario(scenario, OPTIONS).result.metrics['latency_writes_p99']!;
+  });
+  expect(near!.withOpen).toBeGreaterThan(10 * near!.value);
+  expect([isUnderstated([near]), isCutShort([far], [near])]).toEqual([false, false]);
 });
 
 test('the share of failed requests is not advised if no open request is unanswered', () => {

@@ -10,7 +10,6 @@ import { sum } from 'd3-array';
 import type { RequestKind } from '../../../model/workload/index.ts';
 import { builtInWorkload } from '../../../scenario/built-ins.ts';
 import { latenciesOf } from '../measurements.ts';
-import { isStreamLatency } from '../outcomes.ts';
 import type { MeasuredRun, Meter } from './meter.ts';
 
 interface Tally {
@@ -50,8 +49,7 @@ export function lostRequests({ scenario, requests, measurements }: MeasuredRun):
         const own = all.filter(({ kind }) => latenciesOf(kind).includes(latency));
         const lostShare = sum(own, ({ lost }) => lost) / sum(own, (tally) => tally.all);
         measurements.reportLoss(latency, {
-          // A stream's latency is that of its operations, each of which may take several requests.
-          ...(!isStreamLatency(latency) && { lostShare }),
+          lostShare,
           ...(own.some(isLostInOpenLoop) && { isOpenLoop: true }),
         });
       }
