@@ -1,6 +1,7 @@
 /*
  * Finds out whether an imported cluster uses TLS, for its two *sides*: between clients and members, and between the members, which
- * are *peers*. The scheme of a side's URLs decides. If no source has such a URL, a certificate does.
+ * are *peers*. The scheme of a side's URLs decides. If no source has such a URL, or if a variable
+ * may hide one with https, a certificate does.
  */
 
 import { type Annotated, assumed, derived } from '../annotated.ts';
@@ -42,9 +43,13 @@ export function shownTls(
   ];
   // A member may also serve local tools without TLS, so one URL with https is enough.
   const scheme = ['https', 'http'].find((each) => urls.some((url) => url.includes(`${each}://`)));
-  if (scheme !== undefined) return { isOn: scheme === 'https', note: `the URLs for ${side} begin with ${scheme}` };
   const [certificate] = given(FLAGS[side].certificate);
-  return certificate && { isOn: true, note: `${certificate.source} has ${certificate.given}` };
+  const hasHiddenScheme = urls.some((url) => /(?:^|[,=])\s*(?:[$`]|\{\{)/.test(url));
+  if (certificate !== undefined && scheme !== 'https' && (scheme === undefined || hasHiddenScheme)) {
+    return { isOn: true, note: `${certificate.source} has ${certificate.given}` };
+  }
+  if (scheme === undefined) return undefined;
+  return { isOn: scheme === 'https', note: `the URLs for ${side} begin with ${scheme}` };
 }
 
 /** What the members' probes of each other say about TLS. */

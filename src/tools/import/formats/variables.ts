@@ -46,7 +46,7 @@ export const commandLine: InputFormat = {
 /** `kubectl describe pod` has one argument per line, and so have command lines that were copied from a web page. */
 const startsInText = (text: string) =>
   startsIn(
-    withEnvExported(text)
+    withEnvExported(withExecFormAsLine(text))
       .replaceAll('\0', ' ')
       .replace(/\\?\n\s*(?=--?[a-z])/g, ' '),
   );
@@ -60,6 +60,16 @@ function withEnvExported(text: string): string {
     ([, pairs]) => `export ${pairs!.replace(/^(\w+)\s+"?(.*?)"?\s*$/s, '$1="$2"')}\n`,
   );
   return exports.join('') + text.replace(ENV, '');
+}
+
+/** A Dockerfile's `ENTRYPOINT` or `CMD` in the form of a JSON list. */
+const EXEC_FORM = /^[ \t]*(ENTRYPOINT|CMD)[ \t]+\[((?:"(?:\\.|[^"\\])*"|[\s,\\])*)\]/gm;
+
+/** Turns `ENTRYPOINT ["etcd"]` and `CMD ["--name", "a"]` into one command line. Of each instruction, the last one counts. */
+function withExecFormAsLine(text: string): string {
+  const lists = new Map([...text.matchAll(EXEC_FORM)].map(([, instruction, list]) => [instruction, list]));
+  const words = ['ENTRYPOINT', 'CMD'].flatMap((each) => lists.get(each)?.match(/"(?:\\.|[^"\\])*"/g) ?? []);
+  return words.length === 0 ? text : `${text.replace(EXEC_FORM, '')}\n${words.join(' ')}\n`;
 }
 
 /** The `Limits:` in one container's section of the output of `kubectl describe`. */

@@ -25,6 +25,12 @@ test.each([
     { clients: 'off', members: '1.3' },
     ['off derived', '1.3 derived'],
   ],
+  [
+    'clients whose URL is a variable, beside a local one with http',
+    `${peers('https')} --listen-client-urls http://127.0.0.1:2379,$CLIENT_URL --cert-file a.pem`,
+    '1.3',
+    ['1.3 derived', '1.3 derived'],
+  ],
   ['peers, and assumes it for clients', peers('https'), '1.3', ['1.3 assumed', '1.3 derived']],
   [
     'neither side',
