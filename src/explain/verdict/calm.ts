@@ -8,6 +8,7 @@
 
 import { max, sum } from 'd3-array';
 import { leadershipsOf } from '../../run/measuring/leaderships.ts';
+import { requestsIn } from '../../run/summary/slices.ts';
 import type { RunSummary } from '../../run/summary/summary.ts';
 import { durationText } from '../../words/duration.ts';
 import { capital, listed, sentences } from '../../words/list.ts';
@@ -123,9 +124,22 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const tookUs = metrics[metric]! * 1000;
   return {
     answer: `A ${noun} takes ${durationText(tookUs)}.`,
-    reason: sentences(routesText(run, { noun, meanUs: tookUs }), unharmed),
+    reason: sentences(routesText(run, { noun, meanUs: tookUs }), openText(summary), unharmed),
     figure: { metric, unit: 'time' },
   };
+}
+
+/** If over this share of a run's requests is open at its end, the latencies of the others are too low. */
+const MAX_OPEN_SHARE = 0.2;
+/** Fewer open requests are no backlog, however short the run. */
+const MIN_BACKLOG = 20;
+
+/** In a run that is overloaded from its start, no request is unusually slow, and only the open ones show the backlog. */
+function openText({ slices }: RunSummary): string {
+  const open = sum(slices, (slice) => sum(slice.open ?? []));
+  const all = open + sum(slices, requestsIn);
+  if (open < MIN_BACKLOG || open <= MAX_OPEN_SHARE * all) return '';
+  return `That leaves out ${countText(open)} of ${counted(all, 'request')}, which were still open when the run ended.`;
 }
 
 /** A mean that is this far from the medians would seem to contradict them. */
