@@ -37,10 +37,15 @@ describe('a watch with list', () => {
     expect(relisted! / healthy!).toBeGreaterThan(0.4);
   });
 
-  test('resumes without a list if nothing was compacted, and has made its first list before 0 s', () => {
+  test('resumes without a list if nothing was compacted, and needs no first list if it is open at 0 s', () => {
     const value = run({ list: true }, [OUTAGE]);
     expect([value('relists_informers'), value('list_latency_count')]).toEqual([0, undefined]);
     expect(value('watch_events_missing_informers')).toBe(0);
+  });
+
+  test('adds no storm of lists before 0 s to the results', () => {
+    const [listing, plain] = [true, false].map((list) => run({ list, timeout: '1us' }, []));
+    expect([listing!('errors_informers'), listing!('peak_memory_m3')]).toEqual([0, plain!('peak_memory_m3')]);
   });
 
   test('that begins during the run lists first, page by page', () => {
