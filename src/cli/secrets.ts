@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { HIDDEN, hiddenAddress, withoutSecrets } from '../words/address.ts';
+import { HIDDEN, hiddenAddress, hideInProse, withoutSecrets } from '../words/address.ts';
 
 /** A command line without the secrets of its URLs. */
 export interface HiddenArguments {
@@ -21,7 +21,8 @@ export function hideSecrets(given: readonly string[]): HiddenArguments {
   const hide = (value: string): string => {
     if (!/[@?#]|:\//.test(value) || existsSync(value)) return value;
     const isAddress = ADDRESS.test(value);
-    const redacted = isAddress ? hiddenAddress(value.trim()) : withoutSecrets(value);
+    const hideInText = value.startsWith('description=') ? hideInProse : withoutSecrets;
+    const redacted = isAddress ? hiddenAddress(value.trim()) : hideInText(value);
     if (redacted === value.trim() || redacted === value) return value;
     // URLs that differ only in their secrets have to stay different.
     let unique = redacted;

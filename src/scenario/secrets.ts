@@ -1,13 +1,8 @@
 /* Hides the secrets of URLs in a scenario's comments, keys and values. Manifests, journals, reports and links all carry its text. */
 
 import { CST, Lexer } from 'yaml';
-import { HIDDEN, withoutSecrets } from '../words/address.ts';
+import { HIDDEN, hideInProse, withoutSecrets } from '../words/address.ts';
 import { isMap } from './path.ts';
-
-/** The login of an address without a scheme, as in `bob:password@host`. A `mailto:` link, a time of day and an image's digest are not logins. */
-const BARE_LOGIN = /(?<![\w/.:-])(?!mailto:|\d\d?:\d\d?@)[\w.-]+:[^\s@/]{1,200}@(?!sha256:)(?=[\w[])/g;
-
-const hideInProse = (text: string): string => withoutSecrets(text).replace(BARE_LOGIN, `${HIDDEN}@`);
 
 /** Outside comments and the description, `a:b@c` is more likely a key prefix than a login. */
 const hiderFor = (key: string): ((text: string) => string) => (key === 'description' ? hideInProse : withoutSecrets);

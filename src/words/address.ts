@@ -81,3 +81,9 @@ export function withoutSecrets(text: string): string {
     return hiddenAddress(address) + found.slice(address.length);
   });
 }
+
+/** The login of an address without a scheme, as in `bob:password@host`. A `mailto:` link, a time of day and an image's digest are not logins. */
+const BARE_LOGIN = /(?<![\w/.:-])(?!mailto:|\d\d?:\d\d?@)[\w.-]+:[^\s@/]{1,200}@(?!sha256:)(?=[\w[])/g;
+
+/** Like `withoutSecrets`, for comments and descriptions, where it also hides such logins. */
+export const hideInProse = (text: string): string => withoutSecrets(text).replace(BARE_LOGIN, `${HIDDEN}@`);

@@ -92,7 +92,16 @@ describe('secrets in a URL', () => {
   it('do not appear in the files that run writes', async () => {
     const out = emptyFolder();
     const url = 'https://B0B:S3CRET@example.invalid/a?token=T0KEN';
-    const args = ['run', 'hello', '--set', `description=see ${url}`, '--out', out, '--report', join(out, 'a.html')];
+    const args = [
+      'run',
+      'hello',
+      '--set',
+      `description=see ${url} or B0B:S3CRET@192.0.2.1`,
+      '--out',
+      out,
+      '--report',
+      join(out, 'a.html'),
+    ];
     const argv = vi.spyOn(process, 'argv', 'get').mockReturnValue(['node', 'etcdsim', ...args]);
     onTestFinished(() => argv.mockRestore());
     expect((await invoke(...args)).exitCode).toBe(0);
