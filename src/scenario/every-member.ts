@@ -81,9 +81,10 @@ export function withEveryMember(
   for (const { key, override } of found) {
     for (const own of override.ownPaths) {
       changed = set(changed, { path: [...own, ...key.path.slice(override.path.length)], value: key.value });
-      // A value that only repeats that of all members is dropped, so that a wrong value gets one error.
+      // A value that only repeats that of all members is dropped, so that a wrong value gets one error. A patch
+      // number stays, since a member of another release would not inherit it.
       const [ofMember, ofAll] = [own, override.path].map((at) => JSON.stringify(valueAt(changed, at)));
-      if (ofMember === ofAll) changed = withoutValueAt(changed, own);
+      if (ofMember === ofAll && own.at(-1) !== 'patch') changed = withoutValueAt(changed, own);
       // A patch number belongs to its release.
       if (own.at(-1) === 'version') changed = withoutValueAt(changed, own.with(-1, 'patch'));
     }

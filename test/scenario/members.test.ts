@@ -68,6 +68,12 @@ describe('a number of members', () => {
     expect(settingsOf(data, flags({ members: '5', ...set })).cluster.members).toHaveLength(5);
   });
 
+  test('adds members that a flag can then give settings of their own', () => {
+    const set = flags({ members: '4', 'cluster.members[3].cpu.cores': '7' });
+    const { members } = settingsOf(scenarioWith({ members: ['a', 'b', 'c'] }), set).cluster;
+    expect(members.at(-1)).toMatchObject({ name: 'm4', cores: 7 });
+  });
+
   test('is no reason to refuse a single run, if only the sweep would lose settings', () => {
     const data = { ...OWN_DISKS, sweep: { axes: { 'cluster.members': [3, 5] } } };
     expect(planned(data)).toMatchObject({ ok: true, warnings: [{ message: expect.stringContaining('would lose') }] });
@@ -88,6 +94,11 @@ describe('a setting that every member overrides', () => {
     const data = withOwn({ version: '3.4', patch: 23 });
     const { members } = settingsOf(data, flags({ 'cluster.version': '3.6' })).cluster;
     expect(members).toMatchObject(M3.map(() => ({ version: '3.6', patch: undefined })));
+  });
+
+  test("sets the patch number of members whose release is not the cluster's", () => {
+    const { members } = settingsOf(withOwn({ version: '3.5', patch: 9 }), flags({ 'cluster.patch': '3' })).cluster;
+    expect(members).toMatchObject(M3.map(() => ({ version: '3.5', patch: 3 })));
   });
 
   test('gets one error at the flag for a wrong value', () => {
