@@ -24,7 +24,7 @@ import (
 )
 
 // Version is that of the release of etcdsim that has this module.
-const Version = "2.2.0"
+const Version = "2.3.0"
 
 const (
 	// firstPollTimeout is how long the first calls wait for the other members once one is connected.
