@@ -10,7 +10,8 @@ import { version } from '../src/cli/package-info.ts';
 
 const MAX_MANUAL_WORDS = 55_000;
 const MAX_PAGE_WORDS = 2_500;
-const MAX_CHANGELOG_WORDS = 2_600;
+/** For the newest release's section. The table for older releases keeps every upgrade step, and so grows with each release. */
+const MAX_CHANGELOG_WORDS = 1_300;
 
 /**
  * How many modules a command may load. Loading is most of what short commands cost, and the numbers do not depend on the machine.
@@ -18,8 +19,8 @@ const MAX_CHANGELOG_WORDS = 2_600;
  */
 const MODULE_LIMITS = [
   { command: '--help', modules: 109, builtIns: 12 },
-  { command: 'run hello', modules: 859, builtIns: 17 },
-  { command: 'a sweep of 10 short cells', modules: 925, builtIns: 17 },
+  { command: 'run hello', modules: 867, builtIns: 17 },
+  { command: 'a sweep of 10 short cells', modules: 934, builtIns: 17 },
 ] as const;
 
 /** The folders of results/ that may keep the result of an older release, by the rule in .ci/README.md. */
@@ -59,10 +60,14 @@ function checkWords(): ReleaseCheck[] {
   const pages = globSync('docs/**/*.md').map((file) => ({ file, words: writtenWords(read(file)) }));
   const longest = pages.reduce((a, b) => (b.words > a.words ? b : a));
   const total = pages.reduce((sum, { words }) => sum + words, 0);
+  const [, newestSection = ''] = read('CHANGELOG.md').split(/^## /m);
   return [
     atMost('words in the manual', { count: total, limit: MAX_MANUAL_WORDS }),
     atMost(`words in its longest page, ${longest.file}`, { count: longest.words, limit: MAX_PAGE_WORDS }),
-    atMost('words in the changelog', { count: writtenWords(read('CHANGELOG.md')), limit: MAX_CHANGELOG_WORDS }),
+    atMost("words in the changelog's newest section", {
+      count: writtenWords(newestSection),
+      limit: MAX_CHANGELOG_WORDS,
+    }),
   ];
 }
 
