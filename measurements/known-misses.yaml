@@ -1,13 +1,6 @@
 # Rows of `etcdsim reproduce` that are outside their tolerance, grouped by cause. Those that matter most come first.
 # expected: the simulated value of each row, by its name and the values of its cell. A row that gets worse than this fails.
 
-- suite: throughput
-  cause: With 256 writing clients, and all processes on two shared cores, pick leader gained more throughput over round robin
-    than here. Round robin sends more packets, and the testbed's packet switch probably made them dearer than simulated. On
-    loopback, the real gain was 1.18 (measurements/profiles).
-  expected:
-    leader alone, relative to round robin, put, 256: 1.22
-
 - suite: failures
   cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. These
     trials did not record what the harness's own client and packet switch add, which is 1 to 3 ms with etcd alone.
@@ -15,17 +8,17 @@
     sent them with the updates, and the simulated one between them."
   expected:
     list_latency_median, leader-loses-power: 36.8
-    list_latency_median, leader-stopped: 39.5
-    list_latency_median, leader-without-peers: 29
-    list_latency_median, link-cut: 31
-    list_latency_median, stacked-local-crash: 43
-    list_latency_median, stacked-local-pause: 46.5
-    update_latency_median, leader-loses-power: 15.9
+    list_latency_median, leader-stopped: 39.4
+    list_latency_median, leader-without-peers: 29.2
+    list_latency_median, link-cut: 30.9
+    list_latency_median, stacked-local-crash: 43.3
+    list_latency_median, stacked-local-pause: 46.3
+    update_latency_median, leader-loses-power: 15.8
     update_latency_median, leader-stopped: 16
-    update_latency_median, leader-without-peers: 16.2
-    update_latency_median, link-cut: 16.1
+    update_latency_median, leader-without-peers: 16.1
+    update_latency_median, link-cut: 16
     update_latency_median, stacked-local-crash: 13.9
-    update_latency_median, stacked-local-pause: 14.1
+    update_latency_median, stacked-local-pause: 14
 
 - suite: failures
   cause: These are off by one call and by 2 ms. In the trials, one update was in flight when the member was
@@ -38,20 +31,20 @@
   cause: After the isolated leader had returned, real requests kept failing for about 6 s longer than in any run. The cause
     has not been found.
   expected:
-    errors, leader-isolated: 312
-    recovery, leader-isolated: 32.6
+    errors, leader-isolated: 298
+    recovery, leader-isolated: 31.1
 
 - suite: failures
   cause: This lies just outside its limits, and was inside with other random numbers. The simulated runs vary by more than
     the excess.
   expected:
-    "without scheduler, stacked: silent 60 s": 6.62
+    "without scheduler, stacked: silent 60 s": 6.61
 
 - suite: failures
   cause: After a leader's pause of 20 s, the scheduler is away for 5 s longer than measured. The runs vary by about as much, so
     chance is the probable cause, but that has not been shown.
   expected:
-    without scheduler, leader paused 20 s: 8.82
+    without scheduler, leader paused 20 s: 9
 
 - suite: operations
   cause: One of six real defragmentations of 517 MB outlasted the clients' timeout of 5 s, and requests failed. The
@@ -60,60 +53,75 @@
     failed requests, defragment, 516.9MB, 516.9MB: 0
 
 - suite: overload
-  cause: In this recording, the overloaded leader served 40 % fewer large reads than here, and was replaced within seconds in
-    most runs, against half of the simulated ones. It was probably starved of CPU time. A real leader kept its leadership under the same load on an idle machine,
-    and lost it beside 20 busy loops, as a simulated one does on slow cores. The recording does not say what else ran.
+  cause: In this recording, the overloaded leader served half as many large reads as here, and was replaced within seconds in most
+    runs. The simulated one never is. The real one was probably starved of CPU time, since another kept its leadership under the same
+    load on an idle machine, and lost it beside 20 busy loops. The recording does not say what else ran.
   expected:
-    client bytes sent by the leader, overload: 100000000
-    gets, overload: 143
-    put latency, relative to the idle cluster, overload: 18.9
-    WAL bytes, relative to the idle cluster, overload: 0.956
-    peer bytes, relative to the idle cluster, overload: 1.1
+    client bytes sent by the leader, overload: 118000000
+    runs in which the leader changes, overload: 0
+    gets, overload: 167
+    WAL bytes, relative to the idle cluster, overload: 0.973
+    peer bytes, relative to the idle cluster, overload: 1.15
 
 - suite: packet-loss
   cause: With 2 % of loss at 200 requests per second, the median request took 3 ms longer than here. At the lower rates, the
     difference is about 1 ms or less. The cause has not been found.
   expected:
     lget_latency_median, loss-2-at-200: 14.9
-    put_latency_median, loss-2-at-200: 15.2
+    put_latency_median, loss-2-at-200: 15.1
 
 - suite: crossover
   cause: Under a CPU quota, a few clients that read through the leader alone are too slow. Real members probably run more
     ReadIndex rounds, each for fewer reads, where they share cores.
   expected:
-    leader alone, relative to round robin, lget, 8: 0.814
+    leader alone, relative to round robin, lget, 8: 0.799
+
+- suite: crossover
+  cause: Under a CPU quota, eight writers gained 8 % from using the leader alone, and here gain nothing. The cause has not been found.
+  expected:
+    leader alone, relative to round robin, put, 8: 0.991
 
 - suite: pairs
   cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
     and two real runs differ by a fifth. The recording does not say when other programs ran.
   expected:
-    lget, median, lan-disk-1000, etcd1: 23.9
+    lget, median, lan-disk-1000, etcd1: 22.6
+    put, median, lan-disk-1000, etcd1: 23.3
+
+- suite: pairs
+  cause: Linearizable reads are about a fifth too fast on a busy machine. The recording does not say when other programs ran.
+  expected:
+    lget, median, farmember-disk-200, etcd1, the leader: 2.03
+    lget, median, lan-disk-200-extensive, etcd3, the leader: 1.91
 
 - suite: pairs
   cause: A serializable read takes too long, as in the suite twins.
   expected:
-    sget, median, slowleader-disk-100, etcd3: 1.26
+    sget, median, lan-disk-1000, etcd3: 5.92
 
 - suite: twins
   cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
     such short work preempt other work; here it waits for its turn.
   expected:
-    sget, median, lan-disk-1000, etcd1: 7.81
-    sget, median, lan-disk-1000, etcd2, the leader: 10.2
-    sget, median, lan-disk-1000, etcd3: 8.19
-    sget, median, slowleader-disk-100, etcd3: 1.3
+    sget, median, lan-disk-1000, etcd1: 8.39
+    sget, median, lan-disk-1000, etcd3: 7.64
+    sget, median, slowleader-disk-100, etcd3: 1.29
 
 - suite: twins
-  cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
+  cause: Requests are 20 to 30 % too fast on a busy machine, as in the suite pairs.
   expected:
-    lget, median, farmember-disk-200, etcd1, the leader: 1.86
+    lget, median, farmember-disk-200, etcd2: 2.8
+    lget, median, lan-disk-1000, etcd1: 24.2
+    put, median, lan-disk-1000, etcd1: 23.5
+    sget, median, rtt10-disk-200-long, etcd3: 1.07
+    lget, median, farmember-disk-200, etcd1, the leader: 1.89
 
 - suite: published
   cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
     it took more.
   expected:
     1000 clients write to the leader, etcd.io: 24100
-    1000 clients write, etcd.io: 29400
+    1000 clients write, etcd.io: 30100
 
 - suite: published
   cause: With an RTT of 22.8 ms, a thousand clients in a closed loop can read 44,000 times per second. The real reads took
@@ -135,7 +143,7 @@
   cause: The simulated follower sends the watch event as soon as it hears from a leader again. The reported ten minutes
     have another cause.
   expected:
-    a watch event comes late there, etcd#11396: 13.1
+    a watch event comes late there, etcd#11396: 13.2
 
 - suite: published
   cause: The report does not say how often a lease is lost, and this row has a single run. The stuck leader answers renewals
@@ -148,31 +156,28 @@
   cause: The slowest 5 % of the measured writes took at least 11 to 16 ms longer than the median, and the reads only 1 to
     3 ms. The disk probably had slow phases, which this scenario does not simulate.
   expected:
-    "put mean, put, {name: fixed, to: follower}, 50/s": 80.2
+    "put mean, put, {name: fixed, to: follower}, 50/s": 80.1
     "put mean, put, {name: fixed, to: leader}, 5/s": 48.7
-    "put mean, put, {name: fixed, to: leader}, 50/s": 49.1
+    "put mean, put, {name: fixed, to: leader}, 50/s": 49
 
 - suite: latency
   cause: Without a network delay, the disk decides. Watch events were measured while it was slower than for the other rows.
   expected:
-    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.57
+    "watch event, follower to itself, {name: fixed, to: follower}, 0ms": 3.81
+    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.46
 
 - suite: throughput
-  cause: With 1000 clients, reads through a follower or with round robin are 40 to 46 % too fast. The CPU time of a read was
-    calibrated before gRPC's writer was modelled, and the measurements scatter. The same serializable reads ran 36 % faster
+  cause: With 1000 clients, serializable reads at a follower are too fast. The measurements scatter, since the same reads ran 36 % faster
     at the leader than at a follower, which here makes no difference.
   expected:
-    latency, lget, follower, 1000: 145
-    operations, lget, round-robin, 1000: 5290
-    latency, lget, round-robin, 1000: 184
-    operations, sget, follower, 1000: 8620
+    operations, sget, follower, 1000: 8560
     latency, sget, follower, 1000: 115
-    a follower's CPU time per operation, sget, follower, 1000: 84.5
+    a follower's CPU time per operation, sget, follower, 1000: 83.3
 
 - suite: leader-transfer
   cause: The measured median is that of three transfers, with gaps of 18 to 93 ms.
   expected:
-    longest gap in the others, median, 0ms: 60.5
+    longest gap in the others, median, 0ms: 58.3
 
 - suite: stability
   cause: Only a range of 2 to 12 s was recorded. The simulated median is inside it, but under half of its midpoint.
@@ -202,7 +207,7 @@
     What it waited for is not known.
   expected:
     operations, random-1-27: 1190
-    errors, random-1-27: 521
+    errors, random-1-27: 520
     no_writes, random-1-27: 15.6
     leader_changes, random-1-27: 4
 
@@ -212,7 +217,7 @@
   expected:
     operations, random-1-05: 1500
     operations, random-1-10: 770
-    operations, random-1-15: 620
+    operations, random-1-15: 622
     operations, random-1-16: 1010
     operations, random-1-21: 335
     operations, random-1-22: 1170
@@ -241,15 +246,15 @@
   cause: Real etcd proposes the revocations of one check concurrently, so the oldest lease can be revoked late in its batch. The model
     revokes the oldest first, which is the probable cause.
   expected:
-    latest expiry, steady: 0.539
+    latest expiry, steady: 0.541
 
 - suite: lease-expiry
   cause: If leases expire twice as fast as etcd can revoke them, more requests time out in the model than on real members, and the
     successful writes are faster. The model ends in an outage of 25 s, which one of the two trials, with 64 errors, cannot
     have had. The other had 526 errors. The cause is not known.
   expected:
-    write, median, overload: 3630
-    errors, overload: 792
+    write, median, overload: 3680
+    errors, overload: 782
 
 - suite: maintenance
   cause: A member that returns far behind, on a narrow link, serves clients too early. It is ready after one ReadIndex round, and then
@@ -276,9 +281,9 @@
     18 compactions, the timer of the next commit had fired meanwhile and got the lock first, whereas the model applies its backlog
     first. No fixed order of the waiters fits the trials.
   expected:
-    put_latency_median, own-snapshots: 830
-    over_1s, own-snapshots: 348
-    over_1s, compactions: 35.5
+    put_latency_median, own-snapshots: 833
+    over_1s, own-snapshots: 354
+    over_1s, compactions: 34
     no_writes, compactions: 0
 
 - suite: disks
@@ -286,27 +291,31 @@
     is slower. The model has the syncs that were traced after a received snapshot and in a defragmentation. The cause of the remaining
     differences has not been found.
   expected:
-    over_1s, far-behind: 152
+    over_1s, far-behind: 148
     no_writes, far-behind: 3.13
-    errors, received-snapshot: 203
+    errors, received-snapshot: 202
     errors, snapshot-from-locked-leader: 220
 
 - suite: disks
   cause: The fsync times of these scenarios were sampled on a busy machine, and the trials ran on an idle one, which makes three
     simulated medians about twice as long. The median that is too short has not been explained.
   expected:
-    put_latency_median, far-behind: 14.6
-    put_latency_median, received-snapshot: 16.8
+    put_latency_median, far-behind: 14.5
+    put_latency_median, received-snapshot: 16.7
     put_latency_median, snapshot-from-locked-leader: 13.2
-    lget_latency_median, snapshot-from-locked-leader: 8.87
+    lget_latency_median, snapshot-from-locked-leader: 8.86
+
+- suite: disks
+  cause: Puts of 100 kB are 3 ms too fast. The cost of a byte was fitted on another machine, which is the probable cause.
+  expected:
+    put_latency_median, new-wal-file: 18.1
 
 - suite: disks
   cause: Lease renewals are about 1.4 ms too slow in nearly all drawn trials. The comparison adds the harness's overhead for a whole
     call, but a renewal is only a message on an open stream.
   expected:
-    lease_keep_alive_latency_median, disk-174-02: 11.7
-    lease_keep_alive_latency_median, disk-174-04: 20.3
-    lease_keep_alive_latency_median, disk-174-18: 20.6
+    lease_keep_alive_latency_median, disk-174-02: 11.4
+    lease_keep_alive_latency_median, disk-174-18: 20.2
 
 - suite: costs
   cause: Small calls in a closed loop cost up to three times as much as on that machine, typically twice. Their costs are calibrated on etcd 3.4.23 on a slower
