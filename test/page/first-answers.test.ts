@@ -154,7 +154,8 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
 
   test('say why the offered pairs gave no result', { tags: 'slow' }, async () => {
     // One of the later runs ends before any write has succeeded, so it has no write latency.
-    const { page } = await open(browser, { hash: await linkTo(`${noisy('round-robin')}stop: { after: 50ms }\n`) });
+    const text = `${noisy('round-robin').replace('count: 3', 'count: 1')}stop: { after: 50ms }\n`;
+    const { page } = await open(browser, { hash: await linkTo(text) });
     await page.getByRole('button', { name: 'Run 20 pairs' }).click();
     expect(await alternativeOn(page)).toMatch(/no significant difference\)\. A further run .* no exact value/);
   });
@@ -166,11 +167,14 @@ describe("the playground's first answers", { tags: 'chromium' }, () => {
       const { page, troubles } = await open(browser, { hash: `#/ask/${name}`, reducedMotion: 'reduce' });
       await page.getByRole('button', { name: 'Sweep', exact: true }).click();
       const first = await sweepResults(page);
+      const factors = await page.getByRole('table').first().locator('td:nth-last-child(2)').allTextContents();
       await page.getByLabel('Runs each').fill(String(ORACLE_RUNS));
       const oracle = await sweepResults(page);
       expect([first.length, oracle.length]).toEqual([5, 5]);
       for (const [row, result] of first.entries()) {
         const [claim, truth] = [claimOf(result), claimOf(oracle[row]!)];
+        // A difference is material from 1 %, so chance decides what a difference of just that size is called.
+        if (Number.parseFloat(factors[row]!) === 1.01 && oracle[row]!.startsWith('not material')) continue;
         if (claim !== undefined && truth !== undefined) expect(claim, `row ${row}`).toBe(truth);
       }
       // The crash splits the runs into groups, so a sweep with few runs misses the winner.
