@@ -59,6 +59,7 @@ const COMMANDS = [
   `limit ${SMALL} --vary network.members.egress.delay=1ms..90ms --expect=wait_mean<99ms ${FAST}`,
   `import ${measuredWord('pairs/lan-disk-20')} --no-run --out twin.yaml`,
   `import ${measuredWord('pairs/slowleader-disk-100')} --explain`,
+  'check --mutant commits-older-terms',
   'replay counterexamples/commits-older-terms.json',
   'check --balancer pick-leader --runs 1',
   'atlas --members 2 --replications 1',
