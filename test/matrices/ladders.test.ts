@@ -77,7 +77,7 @@ const EXEMPTIONS: Record<string, (inversion: Inversion) => boolean> = {
     bound,
   }) => bound.metric in metricsOf(subject, HEALTHY) && !passes(bound, metricsOf(subject, HEALTHY)),
   'the metric counts what members and clients do while they can still reach each other': ({ bound }) =>
-    isOfFamily(bound.metric, 'peer_sent', 'after_fault_step_downs', 'conflicts_*', 'watch_retries'),
+    isOfFamily(bound.metric, 'peer_sent', 'after_fault_step_downs', 'conflicts_*', 'watch_retries', 'informer_lists'),
   'the metric counts one cause of failure among several, and their total has a bound of its own': ({ bound }) =>
     isOfFamily(bound.metric, 'errors: *', 'api_calls_failed: *', 'user_calls_failed: *'),
   'a cluster without a working quorum cannot elect anybody': ({ bound, worse }) =>
