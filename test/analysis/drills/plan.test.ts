@@ -36,6 +36,14 @@ describe('drill planning', () => {
     }
   });
 
+  it.each([
+    ['an API server', '{ kind: kubernetes, nodes: 3 }', '', 30 + 10],
+    ['a client with pings', undefined, 'client: { keepalive-time: 60s, keepalive-timeout: 5s }', 60 + 5],
+  ])('goes on after the loss of a zone until %s has noticed on its idle connections', (_, workload, more, seconds) => {
+    const planned = plan('zone-gone', scenario('{ members: 3 }', workload, more));
+    expect('earliestEnd' in planned && planned.earliestEnd!.afterUs / 1e6).toBeGreaterThan(seconds);
+  });
+
   it('cannot double the load of a plug-in workload', () => {
     expect(doubledLoad({ kind: 'burst', options: { size: 20 } })).toBeUndefined();
   });
