@@ -105,7 +105,7 @@ describe('verdicts that 2.0.0 got wrong', { tags: 'long' }, () => {
       'at: 5s, action: partition, target: leader, for: 10s, from: all',
       'at: 17s, action: power-off, target: leader, for: 5s',
     ];
-    expect(verdict(52, faults, KUBERNETES, 'network: { members: { egress: { delay: 20ms } } }')).toMatch(
+    expect(verdict(52, faults, KUBERNETES, 'seed: 3', 'network: { members: { egress: { delay: 20ms } } }')).toMatch(
       /took up to 1\d s/,
     );
   });
