@@ -139,14 +139,15 @@ async function storeResults(plan: SweepPlan): Promise<void> {
   areResultsAtRisk = packed.length > MAX_STORED_CHARACTERS || !storeInTab(STORAGE_KEY, packed);
 }
 
-const restored = unpackData(readFromTab(STORAGE_KEY) ?? '').then(
-  (data) => {
-    const stored = data as StoredResults;
-    if (stored.origin === ORIGIN) restoreResults(stored, stored.saved);
-  },
-  // The tab has stored no sweep.
-  () => undefined,
-);
+async function restoreStored(): Promise<void> {
+  const packed = readFromTab(STORAGE_KEY);
+  if (!packed) return;
+  const stored = (await unpackData(packed)) as StoredResults;
+  if (stored.origin === ORIGIN) restoreResults(stored, stored.saved);
+}
+
+// Runs that cannot be restored are simulated again.
+const restored = restoreStored().catch(() => undefined);
 
 // The browser asks the user before it discards the page.
 addEventListener('beforeunload', (event) => {
