@@ -43,6 +43,7 @@ const cases = fc.record({
 property('a negligible packet loss, delay or slowdown changes the mean latency by less than 6 %', {
   of: cases,
   cases: 5,
+  examples: [{ fault: 'loss', egress: {}, offload: 1, load: { 'value-size': '200KiB', clients: 8, count: 48 } }],
   sometimes: ['large values were sent packet by packet'],
   async holds({ fault, egress, offload, load }, bench, saw) {
     const latencyWith = async (changes: ReturnType<(typeof VANISHING)[string]>): Promise<number> => {
