@@ -21,7 +21,7 @@ const HEADLINES: Readonly<Record<string, RightHeadline>> = {
     metric: 'Start-up time of Kubernetes 1.34',
     baseline: 'round robin',
     winners: ['none'],
-    says: /More replications may show a difference/,
+    says: /Add replications to find out/,
   },
   'far-etcd': { metric: "Latency of users' calls", baseline: '150 ms one-way delay', winners: ['none'] },
   'hung-leader': {

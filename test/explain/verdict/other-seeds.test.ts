@@ -34,6 +34,7 @@ test('a slow call long after the faults is not blamed on them, if the run withou
 }, async () => {
   const scenario = JSON.stringify({
     name: 'stray',
+    seed: 4,
     cluster: { members: 3, leader: 'm1', apiservers: 1 },
     network: { members: { egress: { delay: '5ms' } } },
     workload: { kind: 'kubernetes', nodes: 10, pods: '0.5/s' },
