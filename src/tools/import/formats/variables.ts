@@ -62,8 +62,8 @@ function withEnvExported(text: string): string {
   return exports.join('') + text.replace(ENV, '');
 }
 
-/** A Dockerfile's `ENTRYPOINT` or `CMD` in the form of a JSON list. */
-const EXEC_FORM = /^[ \t]*(ENTRYPOINT|CMD)[ \t]+\[((?:"(?:\\.|[^"\\])*"|[\s,\\])*)\]/gm;
+/** A Dockerfile's `ENTRYPOINT` or `CMD` in the form of a JSON list. A `CMD` on a continuation line belongs to a `HEALTHCHECK`. */
+const EXEC_FORM = /^(?<!\\\r?\n)[ \t]*(ENTRYPOINT|CMD)[ \t]+\[((?:"(?:\\.|[^"\\])*"|[\s,\\])*)\]/gm;
 
 /** Turns `ENTRYPOINT ["etcd"]` and `CMD ["--name", "a"]` into one command line. Of each instruction, the last one counts. */
 function withExecFormAsLine(text: string): string {

@@ -320,6 +320,7 @@ test.each([
   'ENV ETCD_HEARTBEAT_INTERVAL 500\r\nENV ETCD_ELECTION_TIMEOUT "5000"\r\nENTRYPOINT etcd --name a',
   'ENV ETCD_HEARTBEAT_INTERVAL=500 \\\n  ETCD_ELECTION_TIMEOUT=5000\nCMD ["etcd", "--name", "a"]',
   'ENV ETCD_HEARTBEAT_INTERVAL=500\nCMD ["--election-timeout", \\\n  "5000"]\nEXPOSE 2379\nENTRYPOINT ["etcd"]',
+  'CMD ["etcd", "--heartbeat-interval=500", "--election-timeout=5000"]\nHEALTHCHECK --interval=10s \\\n  CMD ["etcdctl", "endpoint", "health"]',
 ])('the command of a Dockerfile gets its ENV variables: %j', (instructions) => {
   expect(raftIn(`FROM quay.io/coreos/etcd:v3.6.4\n${instructions}\n`)).toMatchObject({
     'heartbeat-interval': '500ms',
