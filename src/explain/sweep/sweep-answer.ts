@@ -66,9 +66,11 @@ export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] =
   const reversing = reversingHarm(comparisons);
   const contrary = [reversing && otherMetricClause(reversing), otherWinner].filter(Boolean).join(', and ');
 
+  const isInHeadline = ({ hiddenRows = [] }: SweepComparison): boolean =>
+    hiddenRows.every((row) => reversing?.hiddenRows?.includes(row));
   // A detail could be taken to be about a harm, so it appears only if there is none.
   const harms = others
-    .filter(({ isOfPart, grid }, i) => (i === 0 || isOfPart) && grid !== reversing?.grid)
+    .filter((each, i) => (i === 0 || each.isOfPart) && !isInHeadline(each))
     .map((each) => resultOf(each, swept).answer);
   const dependence = rankingText(rankSettings(grid)) || (main ? otherAxisText(main, swept) : '');
   const addition = dependence || (harms.length > 0 ? '' : detail);

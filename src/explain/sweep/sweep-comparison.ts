@@ -123,7 +123,7 @@ export function reversingHarm([main, ...others]: readonly SweepComparison[]): Sw
       const [own, other] = [winnerOf(row), winnerOf(main!.rows[i]!)];
       return own !== undefined && other !== undefined && own !== other;
     });
-    if (reversed.length > 0) return { ...harm, findings: findingsOf(reversed, harm.factorKind) };
+    if (reversed.length > 0) return { ...harm, hiddenRows: reversed, findings: findingsOf(reversed, harm.factorKind) };
   }
   return undefined;
 }

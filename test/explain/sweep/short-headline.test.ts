@@ -67,7 +67,13 @@ test.each([[[]], [['wait_mean < 5s']]])(
       expect(headline!.split('. ')).toHaveLength(2);
       expect(headline).toContain('the winner changes between 1 ms and 10 ms');
       expect(headline).toMatch(/but in failed requests, [^;]*pick leader is worse/i);
-      expect(below.join(' ')).not.toContain('Failed requests: ');
+      expect(below.join(' ')).toContain('Failed requests: pick leader is worse');
     }
   },
 );
+
+test('a harm that the headline gives only for some cells is also stated below it', () => {
+  const { reason, remarks } = sweepAnswer(sweepOf(DELAYS, ([delay]) => (delay! < 5 ? 1 : 0.7), 100));
+  expect(reason).toMatch(/^But in failed requests, at 30 ms, 20 ms or 10 ms /);
+  expect(remarks).toMatch(/^Failed requests: pick leader is worse/);
+});
