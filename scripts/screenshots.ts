@@ -43,7 +43,7 @@ async function picture(browser: Browser, colorScheme: ColorScheme): Promise<void
   page.setDefaultTimeout(180_000);
   // The text about the background runs is the last to appear.
   await page.getByText(/in\stwenty\sruns/).waitFor();
-  await page.getByText(/in\stwenty\spairs/).waitFor();
+  await page.getByText(/, 20\spairs/).waitFor();
   await page.getByRole('button', { name: 'next election' }).click();
   await page.screenshot({ path: `${ROOT}docs/images/playground-${colorScheme}.png` });
   await page.close();
