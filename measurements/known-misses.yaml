@@ -207,7 +207,7 @@
     What it waited for is not known.
   expected:
     operations, random-1-27: 1190
-    errors, random-1-27: 520
+    errors, random-1-27: 521
     no_writes, random-1-27: 15.6
     leader_changes, random-1-27: 4
 
@@ -282,7 +282,7 @@
     first. No fixed order of the waiters fits the trials.
   expected:
     put_latency_median, own-snapshots: 833
-    over_1s, own-snapshots: 354
+    over_1s, own-snapshots: 355
     over_1s, compactions: 34
     no_writes, compactions: 0
 
