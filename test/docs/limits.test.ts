@@ -15,7 +15,7 @@ describe('the documented limits', () => {
 
   test.each([
     ['Throughput at CPU saturation', rowsOf(['throughput', 'crossover', 'overload'], /^(operations|gets)$/)],
-    ['Median latency on a saturated machine', rowsOf(['pairs', 'twins'], /^(put|lget|sget), median/)],
+    ['Median latency just below saturation', rowsOf(['pairs', 'twins'], /^(put|lget|sget), median/)],
   ])('state the correct error factor for "%s"', (subject, rows) => {
     const worst = Math.max(
       ...rows.map(({ measured, simulated }) => Math.max(measured / simulated, simulated / measured)),

@@ -4,7 +4,6 @@ import { average, medianInterval, pairedRatio, shareInterval } from '../../../sr
 import { runSuite } from '../../../src/tools/reproduce/runner.ts';
 import type { Runs } from '../../../src/tools/reproduce/runs.ts';
 import type { Measurement, Tolerance } from '../../../src/tools/reproduce/suite.ts';
-import { throughput } from '../../../src/tools/reproduce/suites/throughput.ts';
 
 const BALANCER = 'client.balancer';
 
@@ -95,10 +94,17 @@ test.each([
 );
 
 test('a known miss fails when it gets worse and passes when it is fixed', () => {
-  const row = throughput.figures.find(({ noEffect }) => noEffect === 1)!;
-  const statuses = [1.02, 1.2, 1.22, 1.6, 3].map((simulated) => judge('throughput', row, simulated).status);
+  const row = {
+    name: 'gets',
+    cell: { load: 'overload' },
+    unit: '1/s',
+    measured: 85.7,
+    tolerance: 0.5,
+    simulated: () => 0,
+  };
+  const statuses = [180, 167, 150, 100, 30].map((simulated) => judge('overload', row, simulated).status);
   expect(statuses).toEqual(['miss', 'known', 'known', 'ok', 'miss']);
-  expect(judge('throughput', row, 1.2)).toMatchObject({ expected: 1.22, role: 'calibration' });
+  expect(judge('overload', row, 150)).toMatchObject({ expected: 167, role: 'calibration' });
 });
 
 test('shareInterval returns the Wilson score interval', () => {
