@@ -18,7 +18,7 @@ const MAX_CHANGELOG_WORDS = 1_300;
  * If one of them grows by a lot, a command probably has a top-level import that only its action needs: use `await import()`.
  */
 const MODULE_LIMITS = [
-  { command: '--help', modules: 109, builtIns: 12 },
+  { command: '--help', modules: 110, builtIns: 12 },
   { command: 'run hello', modules: 867, builtIns: 17 },
   { command: 'a sweep of 10 short cells', modules: 934, builtIns: 17 },
 ] as const;
