@@ -3,8 +3,9 @@
  *
  * The *headline* has at most two sentences. It says where the assertions fail, if there are any, and gives the result in the main
  * metric. If there is room, it adds what contradicts that result, such as a more serious harm, or else what the result depends on. The
- * *remarks* are the other harms that the main metric hides, the runs' start conditions (condition-notes.ts), and how a balancer from a plug-in did. The *caveats*
- * are what the reader has to know to trust the numbers. A *harm* is a metric of what users suffer, such as failed requests.
+ * *remarks* are the other harms that the main metric hides, the runs' start conditions (condition-notes.ts), and how a balancer from a
+ * plug-in did. The *caveats* are what the reader has to know to trust the numbers. A *harm* is a metric of what users suffer, such as
+ * failed requests.
  */
 
 import { greatest } from 'd3-array';
