@@ -9,8 +9,8 @@ name: list-storm
 description: >
   Each list has 10,000 pods and 55 MB. etcd's members need half a second of CPU time for it, and all other requests wait: the
   p99 of status updates is 20 ms instead of 3 ms. Pagination with 500 pods per page reduces that to 10 ms, since other
-  requests get their turn between two pages. If the operator asks for keys only, fewer updates wait, but as long, because etcd
-  reads the values anyway; from etcd 3.7 on it does not, and the lists have no noticeable effect. Leases survive all of this.
+  requests get their turn between two pages. If the operator asks for keys only, fewer updates wait, but the p99 stays, because
+  etcd reads the values anyway; from etcd 3.7 on it does not, and the lists have no noticeable effect. Leases survive all of this.
 
 seed: 1
 

@@ -1,7 +1,7 @@
 /*
  * Finds out whether an imported cluster uses TLS, for its two *sides*: between clients and members, and between the members, which
- * are *peers*. The scheme of a side's URLs decides. If no source has such a URL, or if a variable
- * may hide one with https, a certificate does.
+ * are *peers*. The scheme of a side's URLs decides. If no source has such a URL, or if a variable may hide an https URL,
+ * a certificate does.
  */
 
 import { type Annotated, assumed, derived } from '../annotated.ts';
