@@ -5,7 +5,7 @@
  * The drill itself always uses the scenario's own clients. Its slowest run is then repeated with the pings of an API server.
  */
 
-import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.ts';
+import { apiserverKeepalive, ETCD_KEEPALIVE, type Keepalive } from '../../model/workload/apiserver/client-settings.ts';
 import type { DrillImpact } from '../../run/impact/impact.ts';
 import { asSettings } from '../../scenario/change.ts';
 import { durationText } from '../../words/duration.ts';
@@ -26,9 +26,14 @@ export function troubleSecOf({ recoverySec, troubleSec = 0 }: DrillImpact): numb
   return recoverySec ?? troubleSec;
 }
 
-/** Whether it is worth repeating a run with pings. The API servers of the Kubernetes workload always send them. */
-export function mayLackPings({ client, workload }: SteadyScenario, plan: DrillPlan, impact: DrillImpact): boolean {
-  const hasPings = client.keepaliveTimeUs > 0 || workload.kind === 'kubernetes';
+/** The keepalive settings of the scenario's clients of etcd. */
+export function keepaliveOf({ client, workload }: SteadyScenario): Keepalive {
+  return workload.kind === 'kubernetes' ? apiserverKeepalive(client) : client;
+}
+
+/** Whether it is worth repeating a run with pings. */
+export function mayLackPings(scenario: SteadyScenario, plan: DrillPlan, impact: DrillImpact): boolean {
+  const hasPings = keepaliveOf(scenario).keepaliveTimeUs > 0;
   return !hasPings && plan.isSilent === true && troubleSecOf(impact) > MIN_SAVING_SEC;
 }
 
