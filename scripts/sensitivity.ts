@@ -84,6 +84,7 @@ const PARAMETERS: readonly Parameter[] = [
   ofDisk('kernel-cpu', 'kernel'),
   at('cluster.cpu.costs.loop', CPU_COSTS.loopUs),
   at('cluster.cpu.costs.call', CPU_COSTS.callUs),
+  at('cluster.cpu.costs.connection', CPU_COSTS.connectionUs),
   at('cluster.cpu.costs.range', CPU_COSTS.rangeUs),
   at('cluster.cpu.costs.linearizable', CPU_COSTS.linearizableUs),
   at('cluster.cpu.costs.ready', CPU_COSTS.readyUs),
