@@ -48,6 +48,15 @@ for (const network of ['namespaces', 'loopback']) {
       expect(fastestPutMs('m3')).toBeLessThan(fastestPutMs('m1'));
     });
 
+    it("checks no assertion if a link's target turns out to be its peer", { tags: 'slow' }, async () => {
+      const faults = [{ at: '0s', action: 'packet-loss', target: 'follower', peer: 'm1', ratio: 0.3 }];
+      const scenario = { ...LOAD, faults, stop: { after: '1s' }, expect: ['put_latency_p99 < 10s'] };
+      const run = verify({ ...scenario, cluster: { ...LOAD.cluster, leader: 'm3' } }, '--network', network);
+      const { timeOf, printed } = await run.result();
+      expect(timeOf(/fails: the target is the peer itself/)).toBeDefined();
+      expect([await run.ended, printed]).toEqual([1, expect.stringContaining('not checked')]);
+    });
+
     it('records a failover after the leader is powered off, and cleans up afterwards', async () => {
       const faults = [
         { at: '500ms', action: 'power-off', target: 'leader', for: '3s' },
