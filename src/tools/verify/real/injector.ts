@@ -76,7 +76,8 @@ export class RealInjector {
     const period = { fromUs: nowUs(), endUs: Number.POSITIVE_INFINITY, ...traits };
     this.periods.push(period);
     this.onInjected(config);
-    note(`${action}: ${targets.join(', ')}`);
+    const whom = fault.implied === NO_TARGET ? '' : `: ${targets.join(', ')}`;
+    note(`${action}${whom}`);
 
     // A condition is in force at once. An operation takes its time, and may be refused.
     const env = { ...this.envFor(attempt, { action, targets }), ended: () => void end() };
@@ -94,7 +95,7 @@ export class RealInjector {
     }
     const noteEnd = (): void => {
       period.endUs = nowUs();
-      note(`${action} ends: ${targets.join(', ')}`);
+      note(`${action} ends${whom}`);
     };
     if (fault.isOneOff && forUs === 0) period.endUs = nowUs();
     if (undo === undefined) return noteEnd();
