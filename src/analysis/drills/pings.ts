@@ -13,7 +13,7 @@ import { listed } from '../../words/list.ts';
 import type { SteadyScenario } from './drill.ts';
 import type { DrillPlan } from './plan.ts';
 
-export const PINGS = asSettings({
+const PINGS = asSettings({
   'client.keepalive-time': `${ETCD_KEEPALIVE.keepaliveTimeUs / 1e6}s`,
   'client.keepalive-timeout': `${ETCD_KEEPALIVE.keepaliveTimeoutUs / 1e6}s`,
 });
@@ -37,9 +37,15 @@ export function mayLackPings(scenario: SteadyScenario, plan: DrillPlan, impact: 
   return !hasPings && plan.isSilent === true && troubleSecOf(impact) > MIN_SAVING_SEC;
 }
 
+/** The same run with pings. It goes on until idle clients have sent one, since only then do they find a dead connection. */
+export function withPings(plan: DrillPlan): DrillPlan {
+  const { set, earliestEnd: end } = plan;
+  const earliestEnd = end && { ...end, afterUs: end.afterUs + ETCD_KEEPALIVE.keepaliveTimeUs };
+  return { ...plan, set: [...set, ...PINGS], earliestEnd };
+}
+
 /** The time to recover with pings, s; undefined unless it is much shorter than without them. */
-export function recoveryWithPings(withPings: DrillImpact, without: DrillImpact): number | undefined {
-  const { recoverySec } = withPings;
+export function recoveryWithPings({ recoverySec }: DrillImpact, without: DrillImpact): number | undefined {
   return recoverySec !== undefined && troubleSecOf(without) - recoverySec >= MIN_SAVING_SEC ? recoverySec : undefined;
 }
 

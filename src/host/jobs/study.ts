@@ -15,7 +15,7 @@
 import { maxIndex } from 'd3-array';
 import type { Drill, DrillBaseline, DrillPlan, DrillResult, PreparedScenario } from '../../analysis/drills/index.ts';
 import { compareHarm, drillMetrics, type HarmReader } from '../../analysis/drills/metrics.ts';
-import { mayLackPings, PINGS, pingsText, recoveryWithPings, troubleSecOf } from '../../analysis/drills/pings.ts';
+import { mayLackPings, pingsText, recoveryWithPings, troubleSecOf, withPings } from '../../analysis/drills/pings.ts';
 import { planDrill, watchedFor } from '../../analysis/drills/plan.ts';
 import { prepareForDrills } from '../../analysis/drills/prepare.ts';
 import { drillMetricName } from '../../run/measuring/metric-key.ts';
@@ -285,9 +285,9 @@ export class Study {
     const r = maxIndex(row.seen, ({ impact }) => troubleSecOf(impact));
     const { impact } = row.seen[r]!;
     if (!mayLackPings(drilled.scenario, row.plan, impact)) return row;
-    const { drill: name, set, earliestEnd } = row.plan;
+    const { drill: name, set, earliestEnd } = withPings(row.plan);
     const failure = { name, baseline: baseline[r]!, earliestEnd };
-    const job = { ...studyCase, set: [...set, ...PINGS], replication: replications[r]!, failure, availability: true };
+    const job = { ...studyCase, set, replication: replications[r]!, failure, availability: true };
     const [seen] = await this.ask('failure', [{ ...job, title: `${name} with keepalive pings` }]);
     return { ...row, withPingsSec: recoveryWithPings(seen!.impact, impact) };
   }

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { drills } from '../../../src/analysis/drills/index.ts';
-import { planDrill } from '../../../src/analysis/drills/plan.ts';
+import { withPings } from '../../../src/analysis/drills/pings.ts';
+import { type DrillPlan, planDrill } from '../../../src/analysis/drills/plan.ts';
 import { doubledLoad, prepareForDrills } from '../../../src/analysis/drills/prepare.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 
@@ -42,6 +43,12 @@ describe('drill planning', () => {
   ])('goes on after the loss of a zone until %s has noticed on its idle connections', (_, workload, more, seconds) => {
     const planned = plan('zone-gone', scenario('{ members: 3 }', workload, more));
     expect('earliestEnd' in planned && planned.earliestEnd!.afterUs / 1e6).toBeGreaterThan(seconds);
+  });
+
+  it('goes on for as long when it repeats the loss of a zone with pings', () => {
+    const pings = 'client: { keepalive-time: 30s, keepalive-timeout: 10s }';
+    const planWith = (more: string) => plan('zone-gone', scenario('{ members: 3 }', undefined, more)) as DrillPlan;
+    expect(withPings(planWith('')).earliestEnd!.afterUs).toBeGreaterThanOrEqual(planWith(pings).earliestEnd!.afterUs);
   });
 
   it('cannot double the load of a plug-in workload', () => {
