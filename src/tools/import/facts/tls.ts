@@ -44,7 +44,9 @@ export function shownTls(
   // A member may also serve local tools without TLS, so one URL with https is enough.
   const scheme = ['https', 'http'].find((each) => urls.some((url) => url.includes(`${each}://`)));
   const [certificate] = given(FLAGS[side].certificate);
-  const hasHiddenScheme = urls.some((url) => /(?:^|[,=])\s*(?:[$`]|\{\{)/.test(url));
+  // In `name=URL`, a variable in the name hides nothing.
+  const singleUrls = urls.flatMap((list) => list.split(',')).map((item) => item.split('=').at(-1)!);
+  const hasHiddenScheme = singleUrls.some((url) => /^\s*(?:[$`]|\{\{)/.test(url));
   if (certificate !== undefined && scheme !== 'https' && (scheme === undefined || hasHiddenScheme)) {
     return { isOn: true, note: `${certificate.source} has ${certificate.given}` };
   }

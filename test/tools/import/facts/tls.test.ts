@@ -31,6 +31,12 @@ test.each([
     '1.3',
     ['1.3 derived', '1.3 derived'],
   ],
+  [
+    'neither side, since a variable in a name hides no scheme',
+    `${peers('http').replace('a=', '$NAME=')} --peer-cert-file a.pem --listen-client-urls http://0.0.0.0:2379`,
+    undefined,
+    ['off derived', 'off derived'],
+  ],
   ['peers, and assumes it for clients', peers('https'), '1.3', ['1.3 assumed', '1.3 derived']],
   [
     'neither side',
