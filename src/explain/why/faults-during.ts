@@ -14,8 +14,9 @@ export interface FaultRow {
 
 /** The faults that were in force at some time of a period, in the order of their start. */
 export function faultsDuring({ moments }: Recording, { fromUs, toUs }: Period): readonly FaultRow[] {
+  // A removal stays in force, like a crash, since the member remains outside the cluster.
   const inForce = faultSpans(moments)
-    .map((span) => (isOverAtOnce(span) ? { ...span, toUs: span.fromUs } : span))
+    .map((span) => (isOverAtOnce(span) && span.form !== 'remove' ? { ...span, toUs: span.fromUs } : span))
     .filter((span) => span.fromUs < toUs && (span.toUs > fromUs || span.fromUs === fromUs));
   // The injections into the members of a zone share one noun, and so do the repetitions of a fault.
   return groups(inForce, (span) => wordsOfFault(span).noun).map(([text, spans]) => ({

@@ -36,6 +36,13 @@ test.each([
   expect(change.events.at(-1)!.text).toMatch(/^m2 leads/);
 });
 
+test("a change of leader lists the old leader's removal, which came before its silence", () => {
+  const faults = '[{ at: 3s, action: change-members, change: remove, target: leader }]';
+  const { recording } = recorded(SHIPPED.get('balancers')!, { faults });
+  const elected = recording.moments.findLast(({ kind }) => kind === 'became-leader')!;
+  expect(leaderChange(recording, storyOf(recording), elected.atUs)!.reason).toContain('meanwhile: the removal of m1.');
+});
+
 test("a change of leader leaves out the winner's campaigns during an earlier partition", () => {
   const { recording } = recorded(`name: rejoined
 cluster: { leader: m1 }
