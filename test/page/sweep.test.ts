@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { packRun } from '../../src/page/share/link.ts';
+import { packRun, unpackRun } from '../../src/page/share/link.ts';
 import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.ts';
 import { emptyFolder, inShell } from '../cli/invoke.ts';
 import { copied, linkTo, open, startChromium } from './chromium.ts';
@@ -177,6 +177,29 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     await page.addInitScript(GATE.replace('allowed = 4', 'allowed = 0'));
     await page.reload();
     expect(await tableOf(page)).toEqual(table);
+  });
+
+  test('keeps its runs and its text over a reload, although the address hides a part of a URL', async () => {
+    const DESCRIPTION = 'description: See https://example.org/issues/1#comment-2';
+    const { page, press, card } = await opened(1280);
+    await press('YAML');
+    await page.locator('.cm-content').press('Control+End');
+    await page.keyboard.insertText(DESCRIPTION);
+    // The default metric would need the single run, which the gate holds up too.
+    await card.getByRole('combobox', { name: 'Metric' }).selectOption('wait_mean');
+    await card.getByLabel('Points').fill('2');
+    await card.getByLabel('Runs each').fill('2');
+    await press('Run');
+    const table = await tableOf(page);
+    await page.waitForFunction("sessionStorage.getItem('etcdsim sweep') !== null");
+    const packed = /run\/([^/]+)/.exec(page.url())![1]!;
+    expect((await unpackRun(packed)).text).toContain('issues/1#***');
+
+    await page.addInitScript(GATE.replace('allowed = 4', 'allowed = 0'));
+    await page.reload();
+    expect(await tableOf(page)).toEqual(table);
+    if (!(await page.locator('.cm-content').isVisible())) await press('YAML');
+    expect(await page.locator('.cm-content').textContent()).toContain(DESCRIPTION);
   });
 
   test('is saved with its results, which the file shows without simulating the sweep again', {

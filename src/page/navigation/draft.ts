@@ -1,18 +1,20 @@
 /*
  * Keeps what the user has typed for as long as the URL (the *address*) does not hold it.
  *
- * The address holds a scenario only if it is valid and its run has ended, and the address of a report never holds one. Anything newer
- * is a *draft*: the editor's text, the user's own question, and the form of an open sweep. Every keystroke stores the draft in this tab, and the address gets a
- * suffix that names it, as in `#/ask/election/draft-k3x9`. A reload and the back button therefore find the draft, whereas a shared
- * link, which has no suffix, opens what was shared. Other tabs do not have the draft, and ignore the suffix.
+ * The address holds a scenario only if it is valid and its run has ended, and only without the secrets of its URLs. The address of a
+ * report never holds one. Anything else is a *draft*: the editor's text, the user's own question, and the form of an open sweep.
+ * Every keystroke stores the draft in this tab, and the address gets a suffix that names it, as in `#/ask/election/draft-k3x9`.
+ * A reload and the back button therefore find the draft, whereas a shared link, which has no suffix, opens what was shared.
+ * Other tabs do not have the draft, and ignore the suffix.
  */
 import { watch } from 'vue';
+import { withoutScenarioSecrets } from '../../scenario/secrets.ts';
 import { session } from '../session.ts';
 import { isExercise, ownQuestion } from '../share/question.ts';
 import { readForm, type SweepForm } from '../sweep/form.ts';
 import { form, isSweeping, showForm } from '../sweep/shown-sweep.ts';
 import { panel } from './panel.ts';
-import { addDraftToUrl, isPlayground, place } from './place.ts';
+import { addDraftToUrl, isPlayground, place, updateUrl } from './place.ts';
 import { readFromTab, storeInTab } from './tab-storage.ts';
 
 interface Draft {
@@ -32,9 +34,9 @@ let isDraftAtRisk = false;
 const keyOf = (id: string): string => `etcdsim draft ${id}`;
 const newDraftId = (): string => Math.random().toString(36).slice(2);
 
-function currentDraft(): string {
+function currentDraft(text = session.text.value): string {
   const draft: Draft = {
-    text: session.text.value,
+    text,
     question: ownQuestion.value,
     isExercise: isExercise.value,
     sweep: isSweeping.value ? form.value : undefined,
@@ -105,15 +107,12 @@ function storedDraft(id: string): Draft | undefined {
   }
 }
 
-/**
- * Call it when the address is about to hold the current text and question.
- *
- * @returns whether this is the first change, which needs a history entry of its own
- */
-export function endDraft(): boolean {
-  const isFirstChange = draftId === undefined;
+/** Writes the current text and question into the address. The first change gets a history entry, so that the back button undoes all. */
+export function writeIntoAddress(packed: string): void {
+  updateUrl({ kind: 'run', packed }, { newEntry: draftId === undefined });
   draftId ??= newDraftId();
-  addressed = currentDraft();
+  addressed = currentDraft(withoutScenarioSecrets(session.text.value));
   isDraftAtRisk = false;
-  return isFirstChange;
+  // A text with secrets remains a draft.
+  storeDraft();
 }

@@ -13,8 +13,8 @@ import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.ts';
 import { isExercise, ownQuestion, restoreQuestion, shownRun } from '../share/question.ts';
 import { openingUs } from '../stage/elections.ts';
 import { formProblem, restoreSweep, sharedSweep } from '../sweep/shown-sweep.ts';
-import { endDraft, leaveDraft, resumeDraft } from './draft.ts';
-import { isAlreadyShown, isPlayground, type Place, place, updateUrl } from './place.ts';
+import { leaveDraft, resumeDraft, writeIntoAddress } from './draft.ts';
+import { isAlreadyShown, isPlayground, type Place, place } from './place.ts';
 import { questionNamed, SHIPPED } from './shipped.ts';
 
 /** What the reader should know about the link that was opened; empty if nothing. */
@@ -127,8 +127,7 @@ async function writeAddress(): Promise<void> {
   if (!isCurrent || pendingOpens > 0 || formProblem.value !== '' || !isPlayground(place.value)) return;
   openedKey = undefined;
   notice.value = '';
-  // The first change gets a history entry of its own, so that the back button undoes all of them.
-  updateUrl({ kind: 'run', packed }, { newEntry: endDraft() });
+  writeIntoAddress(packed);
 }
 
 /** A string that changes whenever the content of a link does, apart from its playback time. */
