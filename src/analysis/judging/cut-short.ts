@@ -7,13 +7,14 @@
  *
  * An overloaded design has few unanswered requests, since it has no unusual waits, but many open ones. Its latency is *understated*
  * if they would raise it by over half (`withOpen`), and then they all count. Such a design can still lose, but it cannot tie.
- * If many requests were lost, the open ones may be about to fail too, and are left to the comparison of failed requests.
+ * If many requests were lost, the open ones may be about to fail too. They then do not count in a latency of successful requests.
  *
  * Example: A has 11 errors. B has none, but 49 unanswered requests. B does not win.
  */
 
 import { sum } from 'd3-array';
 import type { MetricValue, RunResult } from '../../run/result.ts';
+import { includesFailed } from './lost-work.ts';
 
 /** One metric in each run of a design. A count that a run does not report is 0. */
 type MetricValues = readonly (MetricValue | undefined)[];
@@ -28,30 +29,30 @@ const MIN_LOST_SHARE = 0.01;
 
 const totalOf = (values: MetricValues): number => sum(values, (found) => found?.value);
 
-function withOpenOf(found: MetricValue | undefined): number {
+function withOpenOf(metric: string, found: MetricValue | undefined): number {
   const { value = 0, withOpen = value, lostShare = 0 } = found ?? {};
-  return lostShare >= MIN_LOST_SHARE ? value : withOpen;
+  return lostShare >= MIN_LOST_SHARE && !includesFailed(metric) ? value : withOpen;
 }
 
-export function isUnderstated(values: MetricValues): boolean {
-  return sum(values, withOpenOf) > MAX_RISE * Math.abs(totalOf(values));
+export function isUnderstated(metric: string, values: MetricValues): boolean {
+  return sum(values, (found) => withOpenOf(metric, found)) > MAX_RISE * Math.abs(totalOf(values));
 }
 
 /** The sum of the values, including the requests that they leave out. */
-function fullTotalOf(values: MetricValues): number {
-  const countsOpen = isUnderstated(values);
+function fullTotalOf(metric: string, values: MetricValues): number {
+  const countsOpen = isUnderstated(metric, values);
   return sum(values, (found) => {
     const { value = 0, withUnanswered = value } = found ?? {};
-    return countsOpen ? Math.max(withUnanswered, withOpenOf(found)) : withUnanswered;
+    return countsOpen ? Math.max(withUnanswered, withOpenOf(metric, found)) : withUnanswered;
   });
 }
 
 /** Both lists must cover the same replications. */
-export function isCutShort(own: MetricValues, reference: MetricValues): boolean {
+export function isCutShort(metric: string, own: MetricValues, reference: MetricValues): boolean {
   const difference = totalOf(own) - totalOf(reference);
   const isTie = Math.abs(difference) <= TIE_RATIO * Math.max(totalOf(own), totalOf(reference));
-  if (isTie && isUnderstated(own) !== isUnderstated(reference)) return true;
-  const remaining = fullTotalOf(own) - fullTotalOf(reference);
+  if (isTie && isUnderstated(metric, own) !== isUnderstated(metric, reference)) return true;
+  const remaining = fullTotalOf(metric, own) - fullTotalOf(metric, reference);
   return difference !== 0 && remaining / difference < MIN_REMAINING_RATIO;
 }
 
@@ -60,5 +61,7 @@ export const isPodStart = (metric: string): boolean => metric.startsWith('pod_st
 
 /** Whether the metric would be higher in one of these runs if its unanswered requests counted, or is understated. */
 export function omitsUnanswered(runs: readonly Pick<RunResult, 'metrics'>[], metric: string): boolean {
-  return runs.some(({ metrics }) => metrics[metric]?.withUnanswered !== undefined || isUnderstated([metrics[metric]]));
+  return runs.some(
+    ({ metrics }) => metrics[metric]?.withUnanswered !== undefined || isUnderstated(metric, [metrics[metric]]),
+  );
 }

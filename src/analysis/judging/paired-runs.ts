@@ -77,7 +77,7 @@ export function compareRuns(
     ...(base.notInjected > 0 && { baselineNotInjected: base.notInjected }),
     ...(hasUnequalFaults && { hasUnequalFaults }),
     ...(brokenPairs > 0 && { brokenPairs }),
-    ...(isCutShort(ownValues, baseValues) && { isCutShort: true }),
+    ...(isCutShort(metric, ownValues, baseValues) && { isCutShort: true }),
     ...(meaning && { meaning }),
     ...(ratio && { ratio }),
     ...(speedup && { speedup }),
@@ -97,7 +97,7 @@ function sideOf(runs: readonly PairableRun[], metric: string): Side {
   const isLowerBound = values.some((found) => found?.isLowerBound);
   return {
     isLowerBound,
-    isTooLow: isLowerBound || isUnderstated(values),
+    isTooLow: isLowerBound || isUnderstated(metric, values),
     notInjected: runs.filter((run) => missedFaultsOf(run, metric).length > 0).length,
   };
 }

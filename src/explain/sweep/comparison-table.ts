@@ -143,9 +143,8 @@ function onlyFactorDiffers({ outcome, paired }: AxisComparison, kind: SweepCompa
 function notesOf(shown: readonly AxisComparison[], { grid, rows, factorKind }: SweepComparison): readonly string[] {
   const tested = shown.filter(({ outcome, paired }) => !hidesDifference(outcome) && paired!.n > 1);
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
-  const hasUnderstated = gridCells(grid).some(({ runs }) =>
-    isUnderstated(runs.map(({ metrics }) => metrics[grid.metric])),
-  );
+  const valuesByCell = gridCells(grid).map(({ runs }) => runs.map(({ metrics }) => metrics[grid.metric]));
+  const hasUnderstated = valuesByCell.some((values) => isUnderstated(grid.metric, values));
   const notes = [
     tested.length > 0 ? '± and [ ] are 95 % confidence intervals.' : '',
     tested.some(({ isAdjusted }) => isAdjusted || rows.length > 1)

@@ -56,8 +56,8 @@ export function differenceVerdict(
   const [found, foundBefore] = [run, other].map(({ result }) => result.metrics[headline.metric]);
 
   // If open requests would raise one of the two latencies, the difference is only a bound. If they would raise both, it is unknown.
-  const understated = [found, foundBefore].filter((each) => isUnderstated([each]));
-  if (understated.length > 1 || isCutShort([found], [foundBefore])) {
+  const understated = [found, foundBefore].filter((each) => isUnderstated(headline.metric, [each]));
+  if (understated.length > 1 || isCutShort(headline.metric, [found], [foundBefore])) {
     return { ...CUT_SHORT, figure: undefined, difference: now - before };
   }
   const bound = understated[0] && (understated[0].value === Math.max(now, before) ? 'lower' : 'upper');

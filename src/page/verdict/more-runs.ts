@@ -273,7 +273,7 @@ class MoreRuns {
       .filter((value) => value !== undefined);
     if (own.length < count) return undefined;
     const ownMetrics = this.results.slice(0, count).map(({ metrics }) => metrics[figure.metric]);
-    return { own, others: others.map(({ value }) => value), isCutShort: isCutShort(ownMetrics, others) };
+    return { own, others: others.map(({ value }) => value), isCutShort: isCutShort(figure.metric, ownMetrics, others) };
   }
 
   /** Runs the unchanged scenario until there are `count` results. @returns false if a run failed or the work was cancelled */

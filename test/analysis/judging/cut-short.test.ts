@@ -14,7 +14,10 @@ test.each([
   [5, false],
 ])('whether %i unanswered requests cancel a lead of 0 errors over 11: %s', (withUnanswered, expected) => {
   const [hanging, failing] = [[{ value: 0, unit: 'count', withUnanswered }], [{ value: 11, unit: 'count' }]];
-  expect([isCutShort(hanging, failing), isCutShort(failing, hanging)]).toEqual([expected, expected]);
+  expect([isCutShort('errors', hanging, failing), isCutShort('errors', failing, hanging)]).toEqual([
+    expected,
+    expected,
+  ]);
 });
 
 test('a sweep that is cut short names no winner, advises a longer run, and has a note in its figure', () => {
@@ -79,7 +82,19 @@ stop: { after: 15s }`);
     return runScenario(scenario, OPTIONS).result.metrics['latency_writes_p99']!;
   });
   expect(near!.withOpen).toBeGreaterThan(10 * near!.value);
-  expect([isUnderstated([near]), isCutShort([far], [near])]).toEqual([false, false]);
+  expect([isUnderstated('latency_writes_p99', [near]), isCutShort('latency_writes_p99', [far], [near])]).toEqual([
+    false,
+    false,
+  ]);
+});
+
+test.each([
+  ['wait_p95', true],
+  ['api_latency_p95', true],
+  ['put_latency_p95', false],
+])('whether open requests stop a tie in %s although requests were lost: %s', (metric, expected) => {
+  const calm = { value: 10, unit: 'ms', lostShare: 0.02 };
+  expect(isCutShort(metric, [{ ...calm, withOpen: 500 }], [calm])).toBe(expected);
 });
 
 test('the share of failed requests is not advised if no open request is unanswered', () => {
