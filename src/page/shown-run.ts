@@ -40,6 +40,14 @@ export const plainVerdict = computed(() => {
   return run && verdictOf(run, findings.value);
 });
 
+/** The scenarios of the run and of the pinned run, as plain data. */
+const bothSides = computed(() =>
+  [session.run.value, session.pinned.value].map((run) => run && validScenario(run.text)?.data),
+);
+/** In how many settings they differ. */
+export const differenceCount = computed(() => settingDifferences(bothSides.value[0], bothSides.value[1]).length);
+export const differencesSentence = computed(() => differencesText(bothSides.value[0], bothSides.value[1]));
+
 /** The answer to the scenario's question, or how the run differs from the pinned one, or else the plain verdict. */
 export const currentVerdict = computed(() => {
   const [run, pinned] = [session.run.value, session.pinned.value];
@@ -47,10 +55,9 @@ export const currentVerdict = computed(() => {
   if (pinned === undefined || pinned.text === run.text) return headlineOf(run, plainVerdict.value!);
 
   // A question names the one setting that it is about. Any other result has to say what was compared.
-  const headline = headlineOf(run, plainVerdict.value!, pinned);
-  const [present, other] = [run, pinned].map(({ text }) => validScenario(text)?.data);
-  if (headline.question !== undefined && settingDifferences(present, other).length === 1) return headline;
-  return { ...headline, reason: sentences(headline.reason, differencesText(present, other)) };
+  const headline = headlineOf(run, plainVerdict.value!, { pinned, differences: differenceCount.value });
+  if (headline.question !== undefined && differenceCount.value === 1) return headline;
+  return { ...headline, reason: sentences(headline.reason, differencesSentence.value) };
 });
 
 /** The few metrics that stand below the headline. */

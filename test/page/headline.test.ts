@@ -10,7 +10,7 @@ function ask(name: string, settings: Readonly<Record<string, string>> = {}) {
   const { scenario, pinned } = QUESTIONS.find((question) => question.name === name)!;
   const run = recorded(scenario, settings);
   const verdict = verdictOf(run);
-  const headline = headlineOf(run, verdict, pinned === undefined ? undefined : recorded(pinned));
+  const headline = headlineOf(run, verdict, pinned ? { pinned: recorded(pinned), differences: 1 } : undefined);
   const newLeader = durationText(1000 * (run.result.metrics['after_fault_new_leader']?.value ?? 0));
   return { headline, verdict, newLeader };
 }
@@ -45,11 +45,13 @@ workload: { kind: sequential, operations: put, count: 20 }`;
 
   test.each([
     [{ 'client.balancer': 'pick-leader' }, {}, /^The change to pick leader saves /],
+    [{ 'client.balancer': 'pick-leader', 'cluster.cpu.cores': '8' }, {}, /^The change saves /],
     [{}, { 'client.balancer': 'pick-leader' }, /^The change to round robin costs /],
     [{}, { faults: '[{ at: 0s, action: egress-delay, target: m1, delay: 30ms }]' }, /^Removing the fault saves /],
   ])('names the change from the pinned run: %j against %j', (own, other, answer) => {
     const run = recorded(WRITES, own);
-    expect(headlineOf(run, verdictOf(run), recorded(WRITES, other)).answer).toMatch(answer);
+    const counterpart = { pinned: recorded(WRITES, other), differences: Object.keys({ ...own, ...other }).length };
+    expect(headlineOf(run, verdictOf(run), counterpart).answer).toMatch(answer);
   });
 
   test('explains that the run ended before the leader was killed', () => {

@@ -62,7 +62,7 @@ describe.each(ALL)('the question $name', { tags: 'slow' }, ({ scenario, pinned }
     );
 
     // The answer.
-    const headline = headlineOf(run, verdictOf(run), pinned === undefined ? undefined : recorded(pinned));
+    const headline = headlineOf(run, verdictOf(run), pinned ? { pinned: recorded(pinned), differences: 1 } : undefined);
     expect(headline.isDifference ?? false).toBe(pinned !== undefined);
     expect(`${headline.answer} ${headline.reason}`).not.toMatch(/no requests|faults\[|cannot be compared|ended before/);
 

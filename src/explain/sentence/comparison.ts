@@ -60,10 +60,15 @@ export function distanceChange(settings: ResolvedScenario, other: ResolvedScenar
 /** A longer phrase does not fit into a headline. */
 const MAX_SUBJECT_CHARACTERS = 40;
 
-/** The change from the other scenario to this one, as the subject of a sentence: `The change to pick leader`. */
-export function changeSubject(settings: ResolvedScenario, other: ResolvedScenario): string {
+/**
+ * The change from the other scenario to this one, as the subject of a sentence: `The change to pick leader`.
+ *
+ * @param differences the number of settings in which they differ, including those that the sentence does not show
+ */
+export function changeSubject(settings: ResolvedScenario, other: ResolvedScenario, differences: number): string {
   const distance = distanceChange(settings, other);
   if (distance !== undefined) return distance.subject;
+  if (differences > 1) return 'The change';
   const [own, instead] = [differingWords(settings, other), differingWords(other, settings)];
   if (own !== '' && instead !== '' && own.length <= MAX_SUBJECT_CHARACTERS) return `The change to ${own}`;
   const isOnlyFaultsRemoved =

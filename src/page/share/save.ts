@@ -15,13 +15,13 @@ import { sentences } from '../../words/list.ts';
 import { content, type SavedContent } from '../report/content.ts';
 import { openedFailures } from '../report/opened.ts';
 import { type PlayedRun, session } from '../session.ts';
-import { currentVerdict, plainVerdict } from '../shown-run.ts';
+import { currentVerdict, differencesSentence, plainVerdict } from '../shown-run.ts';
 import { toSweptScenario } from '../sweep/plan.ts';
 import { runningSweepOf, savedResultsOf } from '../sweep/running-sweep.ts';
 import { plan } from '../sweep/shown-sweep.ts';
 import { findings } from '../verdict/experiments.ts';
 import { headlineOf } from '../verdict/headline.ts';
-import { currentAnswer } from '../verdict/more-runs.ts';
+import { meanAnswer } from '../verdict/more-runs.ts';
 import { withoutSecrets } from './link.ts';
 import { askedQuestion, shownRun } from './question.ts';
 
@@ -98,11 +98,18 @@ function staticSections(run: PlayedRun | undefined, failures: readonly string[])
 
 /** The result of a comparison: that of all pairs of runs if they have finished, and otherwise that of the pair on the page. */
 function comparisonSection(): ReportSection {
-  const { answer, range, means } = currentAnswer.value;
-  const verdict = currentVerdict.value!;
   const question = [askedQuestion.value || 'A comparison of the two scenarios below'];
-  if (means !== '') return { question, answer, reason: sentences(`${range}.`, means), notes: [] };
-  return { question, answer: verdict.answer, reason: verdict.reason, notes: ['This is one run of each scenario.'] };
+  if (meanAnswer.value === undefined) {
+    const { answer, reason } = currentVerdict.value!;
+    return { question, answer, reason, notes: ['This is one run of each scenario.'] };
+  }
+  const { answer, range, means } = meanAnswer.value;
+  return {
+    question,
+    answer,
+    reason: sentences(range.replace(/\.?$/, '.'), means, differencesSentence.value),
+    notes: [],
+  };
 }
 
 /** The page as it was before it showed anything. */

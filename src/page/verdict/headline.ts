@@ -27,17 +27,24 @@ export interface Headline extends Verdict {
   readonly isDifference?: boolean;
 }
 
+/** The run that another is compared with. */
+export interface Counterpart {
+  readonly pinned: JudgedRun;
+  /** The number of settings in which their scenarios differ. */
+  readonly differences: number;
+}
+
 /**
  * The headline of a run. An example question is answered only if it still applies after the user's edits.
  *
  * @param verdict what would be said of the run without any question
- * @param pinned another run that it is compared with
  */
-export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun): Headline {
+export function headlineOf(run: JudgedRun, verdict: Verdict, counterpart?: Counterpart): Headline {
   const question = run.settings.name;
-  if (pinned !== undefined) {
+  if (counterpart !== undefined) {
+    const { pinned, differences } = counterpart;
     const change = distanceChange(run.settings, pinned.settings);
-    const difference = differenceVerdict(run, pinned, changeSubject(run.settings, pinned.settings));
+    const difference = differenceVerdict(run, pinned, changeSubject(run.settings, pinned.settings, differences));
     if (difference === undefined) return verdict;
     const answer = pickLeaderAnswer(run, pinned, difference.difference, difference.figure);
     const isAsked = answer !== undefined || (question === 'distance' && change?.byUs === ASKED_DELAY_US);
@@ -59,12 +66,12 @@ export interface MeanAnswer {
 export function meanAnswerOf(
   result: PairedResult,
   figure: VerdictMetric,
-  { run, pinned }: { readonly run: JudgedRun; readonly pinned: JudgedRun },
+  { run, pinned, differences }: Counterpart & { readonly run: JudgedRun },
 ): MeanAnswer {
   const { outcome, paired } = result;
   let answer = needsMoreRuns(result) ? 'Undecided: the difference may be chance.' : `${capital(resultText(outcome))}.`;
   if (isNotable(outcome)) {
-    const subject = changeSubject(run.settings, pinned.settings);
+    const subject = changeSubject(run.settings, pinned.settings, differences);
     answer =
       pickLeaderAnswer(run, pinned, paired.difference, figure) ?? differenceText(paired.difference, figure, subject);
   }

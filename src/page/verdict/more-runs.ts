@@ -23,7 +23,7 @@ import { exactValue } from '../../run/measuring/bounds.ts';
 import type { MetricValue, RunResult } from '../../run/result.ts';
 import type { PlayableScenario } from '../known-runs.ts';
 import { type PlayedRun, session, validScenario } from '../session.ts';
-import { currentVerdict, plainVerdict } from '../shown-run.ts';
+import { currentVerdict, differenceCount, plainVerdict } from '../shown-run.ts';
 import { runCache, SimulationThread } from '../simulation-thread.ts';
 import { type MeanAnswer, meanAnswerOf } from './headline.ts';
 
@@ -45,7 +45,7 @@ const range = ref('');
 /** What the most telling alternative would have given, in the metric of `plainVerdict`. */
 export const comparison = shallowRef<AlternativeComparison>();
 /** The result of all pairs with the pinned run, which replaces that of the one pair on the page. */
-const meanAnswer = shallowRef<MeanAnswer>();
+export const meanAnswer = shallowRef<MeanAnswer>();
 
 /** How far the first pairs with the pinned run have come. Undefined once they have ended, or if none can run. */
 const firstPairs = shallowRef<{ readonly done: number; readonly all: number; readonly isStopped?: true }>();
@@ -102,13 +102,7 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
   watch(
     [session.run, session.pinned],
     ([run, pinned]) => {
-      stop();
-      range.value = '';
-      comparison.value = undefined;
-      meanAnswer.value = undefined;
-      firstPairs.value = undefined;
-      showsUndecided.value = false;
-      haveMorePairsFailed.value = false;
+      forget();
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
       // A report stores a recording because its run takes long. It is simulated again only when the reader asks.
       if (run.known !== undefined) return;
@@ -118,7 +112,18 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
     },
     { immediate: true },
   );
-  onScopeDispose(stop);
+  onScopeDispose(forget);
+}
+
+/** Drops the results too, since they belong to one run. */
+function forget(): void {
+  stop();
+  range.value = '';
+  comparison.value = undefined;
+  meanAnswer.value = undefined;
+  firstPairs.value = undefined;
+  showsUndecided.value = false;
+  haveMorePairsFailed.value = false;
 }
 
 function stop(): void {
@@ -230,7 +235,7 @@ class MoreRuns {
     }
     const result = pairedResultOf({ values: found.own, reference: found.others }, figure);
     const isUndecided = needsMoreRuns(result);
-    meanAnswer.value = meanAnswerOf(result, figure, { run: this.run, pinned });
+    meanAnswer.value = meanAnswerOf(result, figure, { run: this.run, pinned, differences: differenceCount.value });
     showsUndecided.value = isUndecided;
     return isUndecided;
   }
