@@ -36,11 +36,22 @@ test.each([
   expect(change.events.at(-1)!.text).toMatch(/^m2 leads/);
 });
 
-test("a change of leader lists the old leader's removal, which came before its silence", () => {
-  const faults = '[{ at: 3s, action: change-members, change: remove, target: leader }]';
-  const { recording } = recorded(SHIPPED.get('balancers')!, { faults });
+test.each([
+  ['{ at: 3s, action: change-members, change: remove, target: leader }', 'the removal of m1'],
+  [
+    `{ at: 1s, action: change-members, change: remove, target: m3 },
+     { at: 2s, action: change-members, change: add, target: m3 },
+     { at: 9s, action: crash, target: m1 }`,
+    "m1's crash",
+  ],
+])('a change of leader lists a removal for as long as the member is outside the cluster: %s', (faults, listed) => {
+  const { recording } = recorded(`name: removed
+cluster: { members: 5, leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 1/s }
+stop: { after: 15s }
+faults: [${faults}]`);
   const elected = recording.moments.findLast(({ kind }) => kind === 'became-leader')!;
-  expect(leaderChange(recording, storyOf(recording), elected.atUs)!.reason).toContain('meanwhile: the removal of m1.');
+  expect(leaderChange(recording, storyOf(recording), elected.atUs)!.reason).toContain(`meanwhile: ${listed}.`);
 });
 
 test("a change of leader leaves out the winner's campaigns during an earlier partition", () => {
