@@ -65,7 +65,8 @@ export function sweepAnswer(swept: SweptScenario, tabulated: readonly string[] =
   const { answer: finding, contrary: otherWinner, detail = '' } = resultOf(main, swept);
   // A design that is faster because its requests fail must not be left as the winner.
   const reversing = reversingHarm(comparisons);
-  const contrary = [reversing && otherMetricClause(reversing), otherWinner].filter(Boolean).join(', and ');
+  // The clause about another metric comes last, or what follows would seem to be about that metric too.
+  const contrary = [otherWinner, reversing && otherMetricClause(reversing)].filter(Boolean).join(', and ');
 
   const isInHeadline = ({ hiddenRows = [] }: SweepComparison): boolean =>
     hiddenRows.every((row) => reversing?.hiddenRows?.includes(row));

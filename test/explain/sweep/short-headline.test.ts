@@ -66,7 +66,7 @@ test.each([[[]], [['wait_mean < 5s']]])(
       const [headline, ...below] = paragraphs.map((text) => text.replace(/\s+/g, ' '));
       expect(headline!.split('. ')).toHaveLength(2);
       expect(headline).toContain('the winner changes between 1 ms and 10 ms');
-      expect(headline).toMatch(/but in failed requests, [^;]*pick leader is worse/i);
+      expect(headline).toMatch(/winner changes [^;]*, and in failed requests, [^;]*pick leader is worse/i);
       expect(below.join(' ')).toContain('Failed requests: pick leader is worse');
     }
   },
