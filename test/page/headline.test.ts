@@ -1,8 +1,9 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
+import { pairedResultOf } from '../../src/explain/verdict/paired-result.ts';
 import { verdictOf } from '../../src/explain/verdict/verdict.ts';
 import { QUESTIONS } from '../../src/page/lessons/questions.ts';
-import { headlineOf } from '../../src/page/verdict/headline.ts';
+import { headlineOf, meanAnswerOf } from '../../src/page/verdict/headline.ts';
 import { durationText } from '../../src/words/duration.ts';
 import { recorded } from './recorded.ts';
 
@@ -46,12 +47,20 @@ workload: { kind: sequential, operations: put, count: 20 }`;
   test.each([
     [{ 'client.balancer': 'pick-leader' }, {}, /^The change to pick leader saves /],
     [{ 'client.balancer': 'pick-leader', 'cluster.cpu.cores': '8' }, {}, /^The change saves /],
+    [{ 'network.members.egress.delay': '15ms', 'network.clients.egress.delay': '90ms' }, {}, /^The change costs /],
     [{}, { 'client.balancer': 'pick-leader' }, /^The change to round robin costs /],
     [{}, { faults: '[{ at: 0s, action: egress-delay, target: m1, delay: 30ms }]' }, /^Removing the fault saves /],
   ])('names the change from the pinned run: %j against %j', (own, other, answer) => {
     const run = recorded(WRITES, own);
     const counterpart = { pinned: recorded(WRITES, other), differences: Object.keys({ ...own, ...other }).length };
     expect(headlineOf(run, verdictOf(run), counterpart).answer).toMatch(answer);
+  });
+
+  test('keeps a bound in the result of several pairs', () => {
+    const figure = { metric: 'wait_mean', unit: 'time', bound: 'lower' } as const;
+    const result = pairedResultOf({ values: [50, 51, 52], reference: [10, 10, 10] }, figure);
+    const sides = { run: recorded(WRITES), pinned: recorded(WRITES), differences: 1 };
+    expect(meanAnswerOf(result, figure, sides).answer).toBe('The change costs at least 41 ms per request.');
   });
 
   test('explains that the run ended before the leader was killed', () => {

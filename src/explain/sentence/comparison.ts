@@ -66,9 +66,9 @@ const MAX_SUBJECT_CHARACTERS = 40;
  * @param differences the number of settings in which they differ, including those that the sentence does not show
  */
 export function changeSubject(settings: ResolvedScenario, other: ResolvedScenario, differences: number): string {
+  if (differences > 1) return 'The change';
   const distance = distanceChange(settings, other);
   if (distance !== undefined) return distance.subject;
-  if (differences > 1) return 'The change';
   const [own, instead] = [differingWords(settings, other), differingWords(other, settings)];
   if (own !== '' && instead !== '' && own.length <= MAX_SUBJECT_CHARACTERS) return `The change to ${own}`;
   const isOnlyFaultsRemoved =

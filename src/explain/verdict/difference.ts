@@ -3,12 +3,13 @@
  * pair of runs, so it says what was observed. paired-result.ts has the result of several pairs.
  */
 
+import { sum } from 'd3-array';
 import { isCutShort, isUnderstated } from '../../analysis/judging/cut-short.ts';
 import { exactValue } from '../../run/measuring/bounds.ts';
 import { parseMetric } from '../../run/measuring/metric-key.ts';
 import { declarationOf, GOALS } from '../../run/measuring/metrics.ts';
 import { countedIn } from '../../run/recording/counted.ts';
-import type { Ratio } from '../../run/result.ts';
+import type { MetricValue, Ratio } from '../../run/result.ts';
 import { durationText } from '../../words/duration.ts';
 import { capital } from '../../words/list.ts';
 import { countText, countWord } from '../../words/number.ts';
@@ -29,7 +30,11 @@ export const CUT_SHORT = {
   reason: 'Requests were still open at the end. Give them a timeout, or run both for longer.',
 } as const;
 
+/** The metric of a comparison, and whether the size of its difference is only a bound. */
+export type ComparedMetric = VerdictMetric & { readonly bound?: Ratio['bound'] };
+
 interface DifferenceVerdict extends Verdict {
+  readonly figure: ComparedMetric | undefined;
   /** The run's value minus the other run's; 0 if the difference is negligible. */
   readonly difference: number;
 }
@@ -55,12 +60,8 @@ export function differenceVerdict(
   const [now, before] = valuesOf(headline) as [number, number];
   const [found, foundBefore] = [run, other].map(({ result }) => result.metrics[headline.metric]);
 
-  // If open requests would raise one of the two latencies, the difference is only a bound. If they would raise both, it is unknown.
-  const understated = [found, foundBefore].filter((each) => isUnderstated(headline.metric, [each]));
-  if (understated.length > 1 || isCutShort(headline.metric, [found], [foundBefore])) {
-    return { ...CUT_SHORT, figure: undefined, difference: now - before };
-  }
-  const bound = understated[0] && (understated[0].value === Math.max(now, before) ? 'lower' : 'upper');
+  const bound = boundOfDifference(headline.metric, [found!], [foundBefore!]);
+  if (bound === 'unknown') return { ...CUT_SHORT, figure: undefined, difference: now - before };
 
   const isSame = Math.abs(now - before) <= MIN_CHANGE_RATIO * Math.max(Math.abs(before), 1e-9);
   // An unchanged mean does not show that the verdict's own subject, such as slow requests, is unchanged.
@@ -74,9 +75,22 @@ export function differenceVerdict(
   return {
     answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, { ...headline, bound }, subject),
     reason: `${instead}${writeLatencyText(run, other, headline)}`,
-    figure: headline,
+    figure: { ...headline, ...(bound && { bound }) },
     difference: isSame ? 0 : now - before,
   };
+}
+
+/** If open requests would raise one of the two latencies, the difference is only a bound. If they would raise both, it is unknown. */
+export function boundOfDifference(
+  metric: string,
+  own: readonly MetricValue[],
+  other: readonly MetricValue[],
+): Ratio['bound'] | 'unknown' {
+  const [isOwnLow, isOtherLow] = [isUnderstated(metric, own), isUnderstated(metric, other)];
+  if ((isOwnLow && isOtherLow) || isCutShort(metric, own, other)) return 'unknown';
+  if (!isOwnLow && !isOtherLow) return undefined;
+  const isOwnHigher = sum(own, ({ value }) => value) >= sum(other, ({ value }) => value);
+  return isOwnLow === isOwnHigher ? 'lower' : 'upper';
 }
 
 /** The duration of the workload's goal, such as a rollout, or else the mean latency. */
@@ -84,11 +98,7 @@ function generalMetrics({ summary }: JudgedRun): readonly VerdictMetric[] {
   return [...GOALS, summary.isApi ? 'api_latency_mean' : 'wait_mean'].map((metric) => ({ metric, unit: 'time' }));
 }
 
-export function differenceText(
-  difference: number,
-  { metric, unit, bound }: VerdictMetric & { readonly bound?: Ratio['bound'] },
-  subject: string,
-): string {
+export function differenceText(difference: number, { metric, unit, bound }: ComparedMetric, subject: string): string {
   const isMore = difference > 0;
   const size = Math.abs(difference);
   const more = isMore ? 'more' : 'fewer';

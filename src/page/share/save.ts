@@ -99,9 +99,9 @@ function staticSections(run: PlayedRun | undefined, failures: readonly string[])
 /** The result of a comparison: that of all pairs of runs if they have finished, and otherwise that of the pair on the page. */
 function comparisonSection(): ReportSection {
   const question = [askedQuestion.value || 'A comparison of the two scenarios below'];
-  if (meanAnswer.value === undefined) {
-    const { answer, reason } = currentVerdict.value!;
-    return { question, answer, reason, notes: ['This is one run of each scenario.'] };
+  const verdict = currentVerdict.value!;
+  if (!verdict.isDifference || meanAnswer.value === undefined) {
+    return { question, answer: verdict.answer, reason: verdict.reason, notes: ['This is one run of each scenario.'] };
   }
   const { answer, range, means } = meanAnswer.value;
   return {

@@ -6,8 +6,8 @@
 import { metricTitle } from '../../explain/report/metric-words.ts';
 import { changeSubject, differingWords, distanceChange } from '../../explain/sentence/comparison.ts';
 import { isNotable, resultText } from '../../explain/sweep/comparison-words.ts';
-import type { Verdict, VerdictMetric } from '../../explain/verdict/answer.ts';
-import { differenceText, differenceVerdict } from '../../explain/verdict/difference.ts';
+import type { Verdict } from '../../explain/verdict/answer.ts';
+import { type ComparedMetric, differenceText, differenceVerdict } from '../../explain/verdict/difference.ts';
 import { metricText } from '../../explain/verdict/key-metrics.ts';
 import { intervalText, meanTexts, needsMoreRuns, type PairedResult } from '../../explain/verdict/paired-result.ts';
 import type { JudgedRun } from '../../explain/verdict/verdict.ts';
@@ -65,7 +65,7 @@ export interface MeanAnswer {
 
 export function meanAnswerOf(
   result: PairedResult,
-  figure: VerdictMetric,
+  figure: ComparedMetric,
   { run, pinned, differences }: Counterpart & { readonly run: JudgedRun },
 ): MeanAnswer {
   const { outcome, paired } = result;
@@ -182,7 +182,7 @@ function pickLeaderAnswer(
   run: JudgedRun,
   pinned: JudgedRun,
   difference: number,
-  figure: VerdictMetric | undefined,
+  figure: ComparedMetric | undefined,
 ): string | undefined {
   if (run.settings.name !== 'leader-only' || figure === undefined) return undefined;
   const [own, other] = [run, pinned].map(({ settings: { cluster, network, client, workload, faults, stop } }) =>

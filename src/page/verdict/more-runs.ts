@@ -7,7 +7,6 @@
  */
 
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
-import { isCutShort } from '../../analysis/judging/cut-short.ts';
 import { applyEdits } from '../../explain/sentence/edit.ts';
 import {
   type Alternative,
@@ -15,7 +14,7 @@ import {
   alternativesOf,
   mostInformative,
 } from '../../explain/verdict/alternatives.ts';
-import { CUT_SHORT } from '../../explain/verdict/difference.ts';
+import { boundOfDifference, CUT_SHORT } from '../../explain/verdict/difference.ts';
 import { needsMoreRuns, pairedResultOf, RUNS_WITH_FAULTS } from '../../explain/verdict/paired-result.ts';
 import { rangeText } from '../../explain/verdict/range.ts';
 import type { VerdictMetric } from '../../explain/verdict/verdict.ts';
@@ -228,14 +227,19 @@ class MoreRuns {
   private async compareWithPinned(pinned: PlayedRun, figure: VerdictMetric, pairs: number): Promise<boolean> {
     const found = await this.pairsWith(pinned.text, figure, pairs);
     if (found === undefined) return false;
-    if (found.isCutShort) {
+    const { bound } = found;
+    if (bound === 'unknown') {
       meanAnswer.value = { answer: CUT_SHORT.answer, range: CUT_SHORT.reason, means: '' };
       showsUndecided.value = false;
       return false;
     }
     const result = pairedResultOf({ values: found.own, reference: found.others }, figure);
     const isUndecided = needsMoreRuns(result);
-    meanAnswer.value = meanAnswerOf(result, figure, { run: this.run, pinned, differences: differenceCount.value });
+    meanAnswer.value = meanAnswerOf(
+      result,
+      { ...figure, bound },
+      { run: this.run, pinned, differences: differenceCount.value },
+    );
     showsUndecided.value = isUndecided;
     return isUndecided;
   }
@@ -250,7 +254,7 @@ class MoreRuns {
       if (!this.isCached(FIRST_PAIRS - 1)) await this.debounce();
       if (!this.isCurrent) return false;
       const found = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure, pairs);
-      if (found === undefined || found.isCutShort) continue;
+      if (found === undefined || found.bound === 'unknown') continue;
       comparisons.push({ alternative, ...pairedResultOf({ values: found.others, reference: found.own }, figure) });
     }
     const best = mostInformative(comparisons);
@@ -277,8 +281,9 @@ class MoreRuns {
       .slice(0, count)
       .filter((value) => value !== undefined);
     if (own.length < count) return undefined;
-    const ownMetrics = this.results.slice(0, count).map(({ metrics }) => metrics[figure.metric]);
-    return { own, others: others.map(({ value }) => value), isCutShort: isCutShort(figure.metric, ownMetrics, others) };
+    const ownMetrics = this.results.slice(0, count).map(({ metrics }) => metrics[figure.metric]!);
+    const bound = boundOfDifference(figure.metric, ownMetrics, others);
+    return { own, others: others.map(({ value }) => value), bound };
   }
 
   /** Runs the unchanged scenario until there are `count` results. @returns false if a run failed or the work was cancelled */
