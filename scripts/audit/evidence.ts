@@ -29,6 +29,7 @@ export interface RunEvent {
   /** The position of a fault in the scenario. */
   readonly index?: number;
   readonly component?: string;
+  readonly fault?: string;
   readonly error?: string;
 }
 
@@ -118,6 +119,7 @@ export interface WriteGap {
   /** Until when they were certainly held up. */
   readonly heldTo: number;
   readonly to: number;
+  /** How many writes failed or waited. */
   readonly heldCount: number;
 }
 
@@ -136,7 +138,7 @@ export function writeGapsOf(run: Evidence): readonly WriteGap[] {
         max(waited, ({ sent, ended }) =>
           ended > to + 0.2 && to < run.end ? Math.max(sent, electedAt) : Math.min(ended, to),
         ) ?? heldFrom;
-      return { from, to, heldFrom, heldTo, heldCount: held.length };
+      return { from, to, heldFrom, heldTo, heldCount: waited.length };
     });
 }
 
