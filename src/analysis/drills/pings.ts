@@ -37,7 +37,7 @@ export function mayLackPings(scenario: SteadyScenario, plan: DrillPlan, impact: 
   return !hasPings && plan.isSilent === true && troubleSecOf(impact) > MIN_SAVING_SEC;
 }
 
-/** The same run with pings. It goes on until idle clients have sent one, since only then do they find a dead connection. */
+/** The same run with pings. It goes on until the clients have had to send one, since only then do they find a dead connection. */
 export function withPings(plan: DrillPlan): DrillPlan {
   const { set, earliestEnd: end } = plan;
   const earliestEnd = end && { ...end, afterUs: end.afterUs + ETCD_KEEPALIVE.keepaliveTimeUs };
