@@ -5,13 +5,14 @@
  * The drill itself always uses the scenario's own clients. Its slowest run is then repeated with the pings of an API server.
  */
 
-import { apiserverKeepalive, ETCD_KEEPALIVE, type Keepalive } from '../../model/workload/apiserver/client-settings.ts';
+import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.ts';
 import type { DrillImpact } from '../../run/impact/impact.ts';
 import { asSettings } from '../../scenario/change.ts';
 import { durationText } from '../../words/duration.ts';
 import { listed } from '../../words/list.ts';
 import type { SteadyScenario } from './drill.ts';
 import type { DrillPlan } from './plan.ts';
+import { keepaliveOf } from './zone-loss.ts';
 
 const PINGS = asSettings({
   'client.keepalive-time': `${ETCD_KEEPALIVE.keepaliveTimeUs / 1e6}s`,
@@ -24,11 +25,6 @@ const MIN_SAVING_SEC = ETCD_KEEPALIVE.keepaliveTimeoutUs / 1e6;
 /** The time to recover, or its lower bound, s. */
 export function troubleSecOf({ recoverySec, troubleSec = 0 }: DrillImpact): number {
   return recoverySec ?? troubleSec;
-}
-
-/** The keepalive settings of the scenario's clients of etcd. */
-export function keepaliveOf({ client, workload }: SteadyScenario): Keepalive {
-  return workload.kind === 'kubernetes' ? apiserverKeepalive(client) : client;
 }
 
 /** Whether it is worth repeating a run with pings. */
