@@ -1,5 +1,5 @@
 import { groups } from 'd3-array';
-import { type FaultSpan, faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
 import type { Recording } from '../../run/recording/recording.ts';
 import { wordsOfFault } from '../words/fault-words.ts';
 import type { Period } from './wait-chain.ts';
@@ -15,21 +15,11 @@ export interface FaultRow {
 /** The faults that were in force at some time of a period, in the order of their start. */
 export function faultsDuring({ moments }: Recording, { fromUs, toUs }: Period): readonly FaultRow[] {
   const inForce = faultSpans(moments)
-    .map((span, _, all) => ({ ...span, toUs: endOf(span, all) }))
+    .map((span) => (isOverAtOnce(span) ? { ...span, toUs: span.fromUs } : span))
     .filter((span) => span.fromUs < toUs && (span.toUs > fromUs || span.fromUs === fromUs));
   // The injections into the members of a zone share one noun, and so do the repetitions of a fault.
   return groups(inForce, (span) => wordsOfFault(span).noun).map(([text, spans]) => ({
     text,
     periods: spans.map((span) => ({ fromUs: Math.max(span.fromUs, fromUs), toUs: Math.min(span.toUs, toUs) })),
   }));
-}
-
-/** A membership change is over at once, but a removal stays in force until the next operation on that member, such as its addition. */
-function endOf(span: FaultSpan, all: readonly FaultSpan[]): number {
-  if (!isOverAtOnce(span)) return span.toUs;
-  if (span.form !== 'remove' && span.form !== 'replace') return span.fromUs;
-  const next = all.find(
-    ({ member, fromUs, isRefused }) => member === span.member && fromUs > span.fromUs && !isRefused,
-  );
-  return Math.min(span.toUs, next?.fromUs ?? span.toUs);
 }

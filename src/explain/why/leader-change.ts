@@ -1,5 +1,6 @@
 /* Describes a leader change in a recorded run. The recording's `moments` are its notable events, such as campaigns and faults. */
 
+import { faultSpans } from '../../run/recording/fault-spans.ts';
 import type { Recording } from '../../run/recording/recording.ts';
 import { durationText } from '../../words/duration.ts';
 import { listed, sentences } from '../../words/list.ts';
@@ -57,7 +58,17 @@ export function leaderChange(
   // The election timer fired.
   const { leader, silentUs } = cause;
   const silentSinceUs = campaign!.atUs - silentUs;
-  const faults = faultsDuring(recording, { fromUs: silentSinceUs, toUs: electedUs }).map(({ text }) => text);
+  // A leader that is removed still replicates its removal, so that comes just before its silence.
+  const removal = faultSpans(moments).findLast(
+    (span) =>
+      span.member === leader &&
+      (span.form === 'remove' || span.form === 'replace') &&
+      !span.isRefused &&
+      span.fromUs >= sinceUs &&
+      span.fromUs < silentSinceUs,
+  );
+  const fromUs = removal?.fromUs ?? silentSinceUs;
+  const faults = faultsDuring(recording, { fromUs, toUs: electedUs }).map(({ text }) => text);
   return {
     title: `${member} was elected after it heard nothing from ${leader} for ${durationText(silentUs)}.`,
     reason: sentences(

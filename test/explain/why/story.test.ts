@@ -44,7 +44,7 @@ test.each([
      { at: 9s, action: crash, target: m1 }`,
     "m1's crash",
   ],
-])('a change of leader lists a removal for as long as the member is outside the cluster: %s', (faults, listed) => {
+])('a change of leader lists the removal of the old leader, but no earlier one: %s', (faults, listed) => {
   const { recording } = recorded(`name: removed
 cluster: { members: 5, leader: m1 }
 workload: { kind: open-loop, operations: put, rate: 1/s }
