@@ -1,9 +1,10 @@
 /* Describes a leader change in a recorded run. The recording's `moments` are its notable events, such as campaigns and faults. */
 
-import { faultSpans } from '../../run/recording/fault-spans.ts';
+import { faultSpans, isOverAtOnce } from '../../run/recording/fault-spans.ts';
 import type { Recording } from '../../run/recording/recording.ts';
 import { durationText } from '../../words/duration.ts';
 import { listed, sentences } from '../../words/list.ts';
+import { wordsOfFault } from '../words/fault-words.ts';
 import { faultsDuring } from './faults-during.ts';
 import type { NarratedEvent } from './story.ts';
 import { periodsOf } from './wait-chain.ts';
@@ -67,8 +68,8 @@ export function leaderChange(
       span.fromUs >= sinceUs &&
       span.fromUs < silentSinceUs,
   );
-  const fromUs = removal?.fromUs ?? silentSinceUs;
-  const faults = faultsDuring(recording, { fromUs, toUs: electedUs }).map(({ text }) => text);
+  const faults = faultsDuring(recording, { fromUs: silentSinceUs, toUs: electedUs }).map(({ text }) => text);
+  if (removal !== undefined && isOverAtOnce(removal)) faults.unshift(wordsOfFault(removal).noun);
   return {
     title: `${member} was elected after it heard nothing from ${leader} for ${durationText(silentUs)}.`,
     reason: sentences(
