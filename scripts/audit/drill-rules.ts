@@ -36,7 +36,7 @@ import type { AuditedSentence, Rule } from './rules.ts';
 /** A drill injects its failure after this many seconds. */
 const INJECTION = 4;
 
-/** With Kubernetes, a drill watches the loss of a zone for at least this many seconds. By the manual, it may miss later failures. */
+/** With an API server's default pings, a drill watches a zone's loss for at least this many seconds. It may miss later failures. */
 const ZONE_WATCH = 50;
 
 /** One failure, and its replications. */
