@@ -44,6 +44,31 @@ test.each([3, 5, 7])('the repeated requests do not overload %d members that sync
   expect(runSchedule(members([], settings)).violation).toBeUndefined();
 });
 
+test('the repeated requests do not keep a distant follower in a loop of snapshots', () => {
+  const put = { kind: 'put', key: 'k1', value: { text: '$newValue', sizeBytes: 4000 } };
+  const compact = [
+    { kind: 'compact', revision: '$current-1' },
+    { kind: 'range', key: 'k0', rangeEnd: 'l' },
+  ];
+  const client = (atMs, calls) => ({ kind: 'client', atMs, client: 0, ask: 'calls', key: 1, calls });
+  const powerOff = { kind: 'fault', atMs: 5071, action: 'power-off', target: 'follower', forMs: 5, options: {} };
+  const steps = [
+    client(2335, [put]),
+    client(2335, [put]),
+    client(2337, compact),
+    client(3211, [put, put, put]),
+    { kind: 'fault', atMs: 4085, action: 'move-leader', target: 'follower', forMs: 50, options: {} },
+    { kind: 'fault', atMs: 5070, action: 'cut-link', target: 'leader', forMs: 1300, options: { direction: 'out' } },
+    ...Array(4).fill(powerOff),
+  ];
+  const distant = { voters: 5, clients: 1, delayMs: 300, tickMs: 100, electionTicks: 13, requestTimeoutMs: 3604 };
+  const busy = { snapshotCount: 3, catchUpEntries: 4, leaseCheckpointMs: 1000, progressNotifyMs: 100, batchLimits: 2 };
+  const schedule = members(steps, { ...distant, ...busy, fsyncMs: 1, balancer: 'random' });
+  const { violation, slowWait } = runSchedule({ ...schedule, seed: 526614228, runMs: 5700, connectsDirectly: true });
+  expect(violation).toBeUndefined();
+  expect(slowWait).toBeUndefined();
+});
+
 test('a learner is required to serve only range and status requests', () => {
   const options = { promote: false } as never;
   const learner = members([{ kind: 'fault', atMs: 0, action: 'add-learner', target: 'm4', forMs: 0, options }], {

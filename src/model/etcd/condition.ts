@@ -37,6 +37,8 @@ export interface MemberCondition extends MessageCondition {
   readonly cpuLimitCores: number;
   /** The member accepts writes beyond its quota. This serves to load data that is meant to predate the run. */
   readonly ignoresQuota: boolean;
+  /** The member keeps its log for the snapshots that it sends, whatever `keepLogForSnapshots` says. */
+  readonly keepsLog: boolean;
   /** The member neither campaigns nor steps down. This keeps the leader in place during a wait that precedes the run. */
   readonly holdsElections: boolean;
   /** Seconds that its clock counts per true second. */
@@ -63,6 +65,7 @@ export const UNDISTURBED: MemberCondition = {
   fsyncExtraUs: 0,
   cpuLimitCores: Number.POSITIVE_INFINITY,
   ignoresQuota: false,
+  keepsLog: false,
   holdsElections: false,
   clockRate: 1,
   distrustsCertificates: false,
@@ -84,6 +87,7 @@ export const WORSE_FOR_MEMBERS: Worse<MemberCondition> = {
   fsyncExtraUs: Math.max,
   cpuLimitCores: Math.min,
   ignoresQuota: either,
+  keepsLog: either,
   holdsElections: either,
   clockRate: furtherFromTrue,
   distrustsCertificates: either,

@@ -28,6 +28,8 @@ export class Snapshotter {
   private readonly parts: SnapshotterParts;
   /** The index of the last snapshot, whether it was made here or received from a leader. */
   snapshotIndex: number;
+  /** As in `MemberCondition`. */
+  keepsLog = false;
   /** How far the log had been applied when it was last due to be shortened. */
   private shortenedAt = 0;
   /** The log in memory is shortened after this many entries. Infinity before 3.6, where only a snapshot shortens it. */
@@ -70,7 +72,7 @@ export class Snapshotter {
   /** As in etcd, a compaction that is skipped is not made up for: the log keeps growing until the next one is due. */
   private mayCompact(): boolean {
     const { config, transfers, simulator } = this.parts;
-    return !config.raft.keepLogForSnapshots || !transfers.needLog(simulator.nowUs);
+    return !((config.raft.keepLogForSnapshots || this.keepsLog) && transfers.needLog(simulator.nowUs));
   }
 
   /** Keeps only the entries in memory that slow followers may need. The log on disk reaches back to the last snapshot. */

@@ -48,6 +48,7 @@ export class Recovery {
   private readonly needsAllVoters: boolean;
   /** The processes that have yet to answer the operator's `disarm`. */
   private readonly disarming = new Set<Member['maintenance']>();
+  private keepsLogs = false;
 
   constructor(parts: RunParts, needsAllVoters: boolean, limitFactor: number) {
     this.parts = parts;
@@ -77,8 +78,10 @@ export class Recovery {
   waitUntil(done: () => boolean, limitUs = this.limitUs): boolean {
     const { simulator, members } = this.parts.cluster;
     const untilUs = simulator.nowUs + this.limitFactor * limitUs;
+    const keepLogsFromUs = simulator.nowUs + this.limitUs / 3;
     while (!done()) {
       if (simulator.nowUs >= untilUs) return false;
+      if (simulator.nowUs >= keepLogsFromUs) this.keepLogs();
       const stopped = members.filter((member) => !member.up && !this.parts.faults.hasLastingFault(member));
       if (stopped.length > 0) {
         const needed = this.neededMembers();
@@ -88,6 +91,16 @@ export class Recovery {
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
     }
     return true;
+  }
+
+  /**
+   * From now on, members keep their logs for the snapshots that they send, as etcd always does. Otherwise a few writes per second can
+   * outdate each snapshot for a distant follower, which then looks stuck.
+   */
+  private keepLogs(): void {
+    if (this.keepsLogs) return;
+    this.keepsLogs = true;
+    for (const member of this.parts.cluster.members) member.disturb({ keepsLog: true });
   }
 
   /** Clears any alarm through the leader. Each attempt adds entries to the log, so overlapping ones would overload a slow disk. */

@@ -152,6 +152,7 @@ export function stateUnder(injections: ReadonlySet<Injection>, test: TestCluster
           fsyncExtraUs: worst(member, 'slow-disk', 'extraUs', 0),
           cpuLimitCores: Math.min(...onMember(member, 'cpu-limit').map(({ options }) => options['cores'] as number)),
           ignoresQuota: false,
+          keepsLog: false,
           holdsElections: false,
           distrustsCertificates: worst(member, 'clock-jump', 'byUs', 0) > 3600e6,
           clockRate: rates.sort((a, b) => Math.max(b, 1 / b) - Math.max(a, 1 / a))[0] ?? 1,
