@@ -50,7 +50,14 @@ test('the repeated requests do not keep a distant follower in a loop of snapshot
     { kind: 'compact', revision: '$current-1' },
     { kind: 'range', key: 'k0', rangeEnd: 'l' },
   ];
-  const client = (atMs, calls) => ({ kind: 'client', atMs, client: 0, ask: 'calls', key: 1, calls });
+  const client = (atMs: number, calls: readonly object[]) => ({
+    kind: 'client',
+    atMs,
+    client: 0,
+    ask: 'calls',
+    key: 1,
+    calls,
+  });
   const powerOff = { kind: 'fault', atMs: 5071, action: 'power-off', target: 'follower', forMs: 5, options: {} };
   const steps = [
     client(2335, [put]),
