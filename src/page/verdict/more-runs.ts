@@ -254,7 +254,8 @@ class MoreRuns {
       if (!this.isCached(FIRST_PAIRS - 1)) await this.debounce();
       if (!this.isCurrent) return false;
       const found = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure, pairs);
-      if (found === undefined || found.bound === 'unknown') continue;
+      // The hint names both means, which would mislead if open requests had kept one too low.
+      if (found === undefined || found.bound !== undefined) continue;
       comparisons.push({ alternative, ...pairedResultOf({ values: found.others, reference: found.own }, figure) });
     }
     const best = mostInformative(comparisons);
