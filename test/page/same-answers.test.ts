@@ -37,6 +37,16 @@ describe('in Chromium', { tags: 'chromium' }, () => {
     return (await open(browser, { file })).page;
   }
 
+  /** Saves the page as a report. @returns the first answer that the file shows without scripts */
+  async function savedAnswer(page: Page): Promise<string> {
+    await press(page, 'Share');
+    const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save as an interactive report')]);
+    const file = join(emptyFolder(), 'saved.html');
+    await download.saveAs(file);
+    const saved = await open(browser, { file, javaScriptEnabled: false, isStalled: true });
+    return textOf(saved.page, '#report .answer strong >> nth=0');
+  }
+
   test("a comparison gives the sweep's mean difference and interval, and names both sides", {
     tags: 'slow',
   }, async () => {
@@ -179,16 +189,19 @@ faults: [{ at: 2s, action: crash, target: m1, for: 15s }, { at: 2s, action: cras
     });
     await expectText(page, SWEEP).toContain('8 of 8 runs');
     const answer = await textOf(page, `${SWEEP} [role=status] strong`);
-    await press(page, 'Share');
-    const saving = page
-      .getByRole('button', { name: /HTML|report/i })
-      .first()
-      .click();
-    const [download] = await Promise.all([page.waitForEvent('download'), saving]);
-    const file = join(emptyFolder(), 'saved.html');
-    await download.saveAs(file);
-    const saved = await open(browser, { file, javaScriptEnabled: false, isStalled: true });
-    expect(await textOf(saved.page, '#report .answer strong')).toBe(answer);
+    expect(await savedAnswer(page)).toBe(answer);
+  });
+
+  test('without scripts, a saved comparison shows the result of all pairs', { tags: 'slow' }, async () => {
+    const [text, pinned] = ['pick-leader', 'round-robin'].map((name) => `${WRITES}client: { balancer: ${name} }\n`) as [
+      string,
+      string,
+    ];
+    const { page } = await open(browser, { hash: `#/run/${await packRun({ text, pinned, atS: 0, version: '0' })}` });
+    await expectText(page, '.range').toContain('pairs');
+    const answer = await textOf(page, '.verdict strong');
+    expect(answer).toContain('saves');
+    expect(await savedAnswer(page)).toBe(answer);
   });
 
   test('the report of a run shows its metrics with scripts too', { tags: 'slow' }, async () => {
