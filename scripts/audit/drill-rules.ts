@@ -36,9 +36,6 @@ import type { AuditedSentence, Rule } from './rules.ts';
 /** A drill injects its failure after this many seconds. */
 const INJECTION = 4;
 
-/** With an API server's default pings, a drill watches a zone's loss for at least this many seconds. It may miss later failures. */
-const ZONE_WATCH = 50;
-
 /** One failure, and its replications. */
 export interface DrillEvidence {
   readonly title: string;
@@ -70,10 +67,7 @@ const outage: Measure = (run) => {
 function recovery(quiet: Evidence): Measure {
   const usual = quantile(endedOf(quiet), 0.5, latencyOf)!;
   return (run) => {
-    const isPoweredOff = eventsOf(run, 'fault-struck').some(({ fault }) => fault === 'power-off');
-    const watchedTo = isPoweredOff && 'api_calls' in run.metrics ? INJECTION + ZONE_WATCH : run.end;
-    const lost = [...failedOf(run), ...unansweredOf(run)].filter(({ sent }) => sent <= watchedTo);
-    const lastFailure = max(lost, ({ sent }) => sent) ?? INJECTION;
+    const lastFailure = max([...failedOf(run), ...unansweredOf(run)], ({ sent }) => sent) ?? INJECTION;
     const lastUnusual = max(run.requests, (each) =>
       each.isOk && latencyOf(each) < 1.5 * usual ? INJECTION : Math.min(run.end, each.ended),
     )!;

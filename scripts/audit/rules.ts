@@ -35,7 +35,7 @@ const ADVICE = [
   'There is a trade-off',
   'That comes at a cost',
   'A drill does not judge how long pods take',
-  'An idle connection to a lost member can still fail',
+  'An idle connection to a lost member can fail',
   // These describe the scenario or the table, and not a run.
   'Requests are the API calls of users',
   'Placement: ',

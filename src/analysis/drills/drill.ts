@@ -1,6 +1,9 @@
 import type { Changes } from '../../scenario/change.ts';
 import type { ResolvedScenario } from '../../scenario/index.ts';
 
+/** The maximum time for which a run goes on after its failure. */
+export const MAX_WATCH_US = 300_000_000;
+
 /** A standard failure that `etcdsim drill` injects into a scenario, to show its impact on users. */
 export interface Drill {
   /** As `--failures` names it: `leader-dies`. */
@@ -49,7 +52,7 @@ export interface Injection {
   readonly takesApiserver?: boolean;
   /** The same failure elsewhere, where it may do more harm. All are run, and the worst is shown. */
   readonly alternatives?: readonly Injection[];
-  /** What the runs cannot show, as a sentence. */
+  /** What to know when reading the results, in whole sentences. */
   readonly caveat?: string | undefined;
 }
 

@@ -12,7 +12,6 @@ import { durationText } from '../../words/duration.ts';
 import { listed } from '../../words/list.ts';
 import type { SteadyScenario } from './drill.ts';
 import type { DrillPlan } from './plan.ts';
-import { keepaliveOf } from './zone-loss.ts';
 
 const PINGS = asSettings({
   'client.keepalive-time': `${ETCD_KEEPALIVE.keepaliveTimeUs / 1e6}s`,
@@ -28,8 +27,9 @@ export function troubleSecOf({ recoverySec, troubleSec = 0 }: DrillImpact): numb
 }
 
 /** Whether it is worth repeating a run with pings. */
-export function mayLackPings(scenario: SteadyScenario, plan: DrillPlan, impact: DrillImpact): boolean {
-  const hasPings = keepaliveOf(scenario).keepaliveTimeUs > 0;
+export function mayLackPings({ client, workload }: SteadyScenario, plan: DrillPlan, impact: DrillImpact): boolean {
+  // An API server always sends pings.
+  const hasPings = workload.kind === 'kubernetes' || client.keepaliveTimeUs > 0;
   return !hasPings && plan.isSilent === true && troubleSecOf(impact) > MIN_SAVING_SEC;
 }
 

@@ -15,9 +15,9 @@
 
 import { asSettings, type Changes } from '../../scenario/change.ts';
 import type { Setting } from '../../scenario/index.ts';
-import type { Drill, Injection, NotApplicable, SteadyScenario } from './drill.ts';
+import { type Drill, type Injection, MAX_WATCH_US, type NotApplicable, type SteadyScenario } from './drill.ts';
 import type { PreparedScenario } from './prepare.ts';
-import { CALM_US, MAX_WATCH_US } from './watch-time.ts';
+import { CALM_US } from './watch-time.ts';
 
 /** When failures are injected, µs from the start of the workload. */
 export const INJECTION_US = 4_000_000;
@@ -52,7 +52,7 @@ export interface DrillPlan {
   readonly earliestEnd: EarliestEnd | undefined;
   /** The same failure elsewhere, such as in another zone. All are run, and the worst is shown. */
   readonly alternatives?: readonly DrillPlan[];
-  /** What the runs cannot show, as a sentence. */
+  /** As in `Injection`. */
   readonly caveat?: string | undefined;
 }
 

@@ -7,8 +7,6 @@ import { latencyQuantilesOf } from '../../run/impact/baseline.ts';
 import type { DrillImpact } from '../../run/impact/impact.ts';
 import type { SeenRequest } from '../../run/impact/request-log.ts';
 
-/** The maximum time for which a run goes on after its failure. */
-export const MAX_WATCH_US = 300_000_000;
 /** For how long a recovery must have lasted before the run may end. */
 export const CALM_US = 5_000_000;
 /**

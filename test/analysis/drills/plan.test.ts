@@ -38,7 +38,7 @@ describe('drill planning', () => {
   });
 
   it.each([
-    ['an API server', '{ kind: kubernetes, nodes: 3 }', '', 30 + 10],
+    ['an API server', '{ kind: kubernetes, nodes: 3 }', '', 300],
     ['a client with pings', undefined, 'client: { keepalive-time: 60s, keepalive-timeout: 5s }', 60 + 5],
   ])('goes on after the loss of a zone until %s has noticed on its idle connections', (_, workload, more, seconds) => {
     const planned = plan('zone-gone', scenario('{ members: 3 }', workload, more));

@@ -82,6 +82,21 @@ describe('the loss of a zone', () => {
   });
 });
 
+test("a zone's loss counts the calls that fail minutes later on an API server's idle connections", {
+  tags: 'slow',
+}, async () => {
+  // With five nodes, an API server uses its connections for node objects less than once a minute.
+  const quiet = `name: quiet
+cluster: { members: 5, leader: m1, apiservers: 3 }
+network: { members: { egress: { delay: 20ms } } }
+workload: { kind: kubernetes, nodes: 5, pods: 0.5/s }
+stop: { after: 10s }`;
+  const gate = ['--expect', 'drill.zone-gone.recovery < 90s'];
+  const { exitCode, text } = await invokeOn('drill', quiet, '--failures', 'zone-gone', ...gate, ...ONE_THREAD);
+  expect(text).toContain('An idle connection to a lost member can fail a call minutes later');
+  expect(exitCode).toBe(1);
+});
+
 describe('a client without keepalive pings', () => {
   const scenario = inZones('three', 'a, b, c');
   const GATE = ['--expect', 'drill.zone-gone.recovery < 15s'];

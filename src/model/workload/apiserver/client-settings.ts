@@ -4,10 +4,10 @@ import type { Release } from './release.ts';
 /** Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go (keepaliveTime, keepaliveTimeout). */
 export const ETCD_KEEPALIVE = { keepaliveTimeUs: 30_000_000, keepaliveTimeoutUs: 10_000_000 } as const;
 
-export type Keepalive = Record<keyof typeof ETCD_KEEPALIVE, number>;
+type Keepalive = Record<keyof typeof ETCD_KEEPALIVE, number>;
 
 /** An apiserver always sends pings. A keepalive that the scenario sets wins, as in a patched apiserver. */
-export function apiserverKeepalive({ keepaliveTimeUs, keepaliveTimeoutUs }: Keepalive): Keepalive {
+function apiserverKeepalive({ keepaliveTimeUs, keepaliveTimeoutUs }: Keepalive): Keepalive {
   return keepaliveTimeUs === 0 ? ETCD_KEEPALIVE : { keepaliveTimeUs, keepaliveTimeoutUs };
 }
 
