@@ -10,7 +10,7 @@
  * | permanent (`isPermanent`)     | a member dies for good     | once the cluster has settled; the faults never end             |
  * | a new steady state (`stays`)  | the disks become slower    | after a fixed 12 s, since there is no recovery to wait for     |
  *
- * A run that does not settle ends 300 s after the injection (`MAX_WATCH_US`).
+ * A run that does not settle ends 300 s after the injection (`MAX_WATCH_US`). An injection's `patienceUs` can make any run that long.
  */
 
 import { asSettings, type Changes } from '../../scenario/change.ts';
