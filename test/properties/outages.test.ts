@@ -88,6 +88,8 @@ property('an outage is counted in full even if it overlaps the warm-up', {
 
 property('disk stalls count towards no_writes with or without an unrelated fault', {
   of: fc.record({ seed: fc.nat(), stallMs: between(1500, 4500), perSec: between(10, 40), atSec: between(0, 20) }),
+  // The fault comes just after a stall has begun.
+  examples: [{ seed: 2015812944, stallMs: 1500, perSec: 36, atSec: 12 }],
   cases: 4,
   sometimes: ['the disks stalled'],
   async holds({ seed, stallMs, perSec, atSec }, bench, saw) {
