@@ -37,6 +37,12 @@ export function* unfinishedWork(run: InspectedRun): Iterable<string> {
   for (const { kind, sinceUs } of run.openRequests()) yield `open call: ${kind.name}, sent at ${sinceUs} µs`;
 }
 
+/** The keys of the pods that have yet to start. */
+export function waitingPods(run: InspectedRun): readonly string[] {
+  const pods = list(newestStore(run)!, 'pods').map(objectOf);
+  return pods.filter(({ phase }) => phase === 'pending' || phase === 'starting').map(({ key }) => key);
+}
+
 function* unsettledObjects(stored: (resource: string) => readonly StoredObject[]): Iterable<string> {
   const all = RESOURCES.flatMap(stored);
   const keys = new Set(all.map(({ key }) => key));

@@ -124,6 +124,18 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     });
   });
 
+  test('starts every pod of the backlog that a long partition leaves at its kubelets', { tags: 'slow' }, () => {
+    const users = { services: true, deployments: 2, replicas: 1, pods: '0.5/s', 'pod-lifetime': '2m' };
+    const value = expectToHeal({
+      seed: 47,
+      cluster: { leader: 'm1', topology: 'external', apiservers: 1 },
+      network: delayed('50ms'),
+      workload: { kind, version: '1.37', nodes: 3, 'lease-holders': 1, ...users, ...LONG_LEASES },
+      faults: [{ at: '2.5s', action: 'partition', from: 'peers', direction: 'in', for: '120s', target: 'm1' }],
+    });
+    expect(value('pods_never_started')).toBe(0);
+  });
+
   test('gives endpoints to the Services that exist before its controllers start', () => {
     expectToHeal({ workload: { kind, nodes: 3, deployments: 10, replicas: 2, services: true, starts: true } });
   });

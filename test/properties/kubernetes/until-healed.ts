@@ -4,7 +4,7 @@ import { Observations } from '../../../src/model/observations.ts';
 import type { InspectedRun } from '../../../src/run/run.ts';
 import { inspectedRun } from '../inspected-run.ts';
 import { CallHistory, PodHistory } from './conservation.ts';
-import { controlPlaneProblems, unfinishedWork } from './convergence.ts';
+import { controlPlaneProblems, unfinishedWork, waitingPods } from './convergence.ts';
 
 /** Durations are written in seconds, and rates per second. */
 export interface HealingScenario {
@@ -45,6 +45,7 @@ export function runUntilHealed(scenario: HealingScenario) {
   let [noUsersSec, downSec, endSec] = [0, 0, 0];
   const firstSeenSec = new Map<string, number>();
   let remaining: readonly string[] = [];
+  let waiting: readonly string[] = [];
 
   const isOver = (run: InspectedRun, nowSec: number): boolean => {
     endSec = nowSec;
@@ -68,7 +69,12 @@ export function runUntilHealed(scenario: HealingScenario) {
     remaining = work.filter(
       (item) => !isRoutine(item) || firstSeenSec.get(item)! <= Math.max(downSec + CALM_SEC, nowSec - CALM_SEC),
     );
-    return nowSec > downSec + (remaining.length === 0 ? CALM_SEC : DEADLINE_SEC.work);
+
+    // A pod that has waited since the last check may belong to a backlog, while the law of conservation assumes prompt starts.
+    const waitedBefore = waiting;
+    waiting = waitingPods(run);
+    const isCalm = remaining.length === 0 && !waiting.some((pod) => waitedBefore.includes(pod));
+    return nowSec > downSec + (isCalm ? CALM_SEC : DEADLINE_SEC.work);
   };
   const { inspected, metrics, value } = inspectedRun({ ...scenario, stop: { after: '1h' } }, isOver, observations);
 
