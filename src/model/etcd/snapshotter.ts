@@ -28,7 +28,7 @@ export class Snapshotter {
   private readonly parts: SnapshotterParts;
   /** The index of the last snapshot, whether it was made here or received from a leader. */
   snapshotIndex: number;
-  /** As in `MemberCondition`. */
+  /** Whether to keep the log for snapshots that are being sent, even if `keepLogForSnapshots` is off. */
   keepsLog = false;
   /** How far the log had been applied when it was last due to be shortened. */
   private shortenedAt = 0;

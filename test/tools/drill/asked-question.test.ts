@@ -85,7 +85,7 @@ describe('the loss of a zone', () => {
 test("a zone's loss counts the calls that fail minutes later on an API server's idle connections", {
   tags: 'slow',
 }, async () => {
-  // With five nodes, an API server uses its connections for node objects less than once a minute.
+  // With only five nodes, an API server rarely uses its connections for node objects.
   const quiet = `name: quiet
 cluster: { members: 5, leader: m1, apiservers: 3 }
 network: { members: { egress: { delay: 20ms } } }
